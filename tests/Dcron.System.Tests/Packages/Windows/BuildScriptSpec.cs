@@ -150,7 +150,7 @@ public sealed class BuildScriptSpec : IDisposable
         // Clear inherited variables, which would hide that one of the scripts fails to set them.
         foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>())
             if (name.Split('_') is ["DCRON", ..] or ["DOTNET", not "ROOT", ..])
-                variables[name] = null;
+                variables.TryAdd(name, null);
         variables["NOTES"] = notes;
         variables["HOME"] = scratch.Folder;
         // Put the stub on PATH only inside the shell, because PowerShell itself needs the real dotnet to start.
