@@ -23,6 +23,11 @@ public sealed class ReferencePageSpec : ApiSpec
             Assert.Equal(200, (await Host.GetAsync("/docs/" + script)).Status);
     }
 
+    /// <summary>The CSP does not stop a link, which would send the node's address to another site.</summary>
+    [Fact]
+    public async Task Offers_no_links_to_AI_services() =>
+        Assert.Contains("\"hideOpenInAiLinks\":true", (await Host.GetAsync("/docs/")).Text, StringComparison.Ordinal);
+
     [Theory]
     [InlineData("/docs/")]
     [InlineData("/openapi/v1.json")]
