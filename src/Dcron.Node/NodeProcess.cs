@@ -48,10 +48,14 @@ internal static class NodeProcess
             log.Information("Loaded new rules for time zone {Zone:l}", id)
         );
         var reloader = new Reloader(config, load, levels, log);
+        var systemd = new SystemdNotifier();
         // Under systemd, a restart is never refused, because systemd cannot cancel it. It would wait for its stop
         // timeout, and then kill the node together with its jobs.
-        var mayRestart = () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start);
+        var mayRestart = () => systemd.IsEnabled || reloader.ValidateConfigForRestart(start);
         using var signals = new StopSignals(log, mayRestart, service?.StopToken ?? default);
+        // systemd kills a process that lives on after this report. A host that stops must not send it, because the
+        // process may then rejoin, retry its start or go on running crontabs.
+        await using var stopReport = signals.StoppingToken.Register(() => systemd.Notify(ServiceState.Stopping));
         hangUps?.SetReloadHandler(reloader.Reload, log);
         if (!OperatingSystem.IsWindows())
             config = config with { ShimCommandLine = ShimProgram.CommandLine };

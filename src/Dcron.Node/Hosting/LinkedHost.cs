@@ -75,13 +75,7 @@ internal static class LinkedHost
                     .WithLink(settings, CreateExecutor(), TimeProvider.System)
             )
             .AddDcronTrust(config);
-        var host = builder.Build();
-        // Report STOPPING to systemd only if no crontabs are watched. Otherwise the process outlives this host, and
-        // systemd would kill it after that report.
-        if (crontabs is null)
-            host.Services.GetRequiredService<IHostApplicationLifetime>()
-                .ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
-        return host;
+        return builder.Build();
 
         LinkedExecutor CreateExecutor() =>
             new(CreateClusterContact(config), config.Traces, config.Tags, port, ReportReady, ApplyTrust, crontabs);

@@ -20,7 +20,6 @@ internal sealed class ReadinessNotifier(
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var stopping = lifetime.ApplicationStopping.Register(NotifyStopping);
         await WaitForCallback(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
         var cluster = Cluster.Get(system);
         if (config is { UsesMembershipTable: false, IsStandalone: false, DiscoversSeeds: false })
@@ -51,17 +50,6 @@ internal sealed class ReadinessNotifier(
         var clock = services.GetRequiredService<TimeProvider>();
         while (crontabs.InvalidCrontabError is not null)
             await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
-    }
-
-    // Do not report STOPPING if the node is rejoining or watches crontabs. The process then keeps running, and systemd
-    // would kill it after that report.
-    private void NotifyStopping()
-    {
-        if (
-            !config.Crontabs.WatchesAnyCrontab
-            && CoordinatedShutdown.Get(system).ShutdownReason is not RejoinShutdownReason
-        )
-            systemd.Notify(ServiceState.Stopping);
     }
 
     private async Task<string> DescribeJobCountAsync(CancellationToken cancel)

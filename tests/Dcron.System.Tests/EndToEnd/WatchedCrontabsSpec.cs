@@ -97,13 +97,14 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
 
         await StopDisposableNodeDuringRunAsync(x);
+        // A startup retry also stops the cluster's .NET host. The node must not report that as STOPPING=1, or systemd
+        // would stop the service.
+        Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
         // systemd cannot cancel a restart, so the node must not refuse one, even with an invalid configuration.
         await File.WriteAllTextAsync(GetConfigPath("a"), "dcron.http.prot = 1");
         await Scheduler.SignalAsync("USR2");
         Assert.Equal(0, await Scheduler.ExitCodeAsync());
-        // A startup retry also stops the cluster's .NET host. The node must not report that as STOPPING=1, or systemd
-        // would stop the service.
-        Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
+        Assert.Equal(["STOPPING=1"], ReadSystemdNotifications());
         Assert.Single(ReadRuns("boot", "x"));
         Assert.Distinct(ReadRuns(""));
     }
