@@ -28,9 +28,7 @@ public static class GoTime
     public static bool TryParse(string text, out DateTimeOffset? time)
     {
         time = null;
-        var cut = TruncateFraction(text);
-        const DateTimeStyles styles = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-        if (!DateTimeOffset.TryParseExact(cut, InputFormats, CultureInfo.InvariantCulture, styles, out var read))
+        if (!TryParseExact(TruncateFraction(text), InputFormats, out var read))
             return false;
         if (read.Year > 1)
             time = read;
@@ -42,18 +40,18 @@ public static class GoTime
     {
         if (TryParse(text, out time))
             return true;
-        if (
-            !DateTimeOffset.TryParseExact(
-                text,
-                "yyyy-MM-dd'T'HH:mm",
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.AssumeUniversal,
-                out var read
-            )
-        )
+        if (!TryParseExact(text, ["yyyy-MM-dd'T'HH:mm"], out var read))
             return false;
         time = read;
         return true;
+    }
+
+    // .NET accepts 24:00, but Go does not, and earlier releases could not read a schedule that contains it.
+    private static bool TryParseExact(string text, string[] formats, out DateTimeOffset time)
+    {
+        const DateTimeStyles styles = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        return DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, styles, out time)
+            && !text.Contains("T24", StringComparison.Ordinal);
     }
 
     // Go writes up to nine fractional digits, but .NET supports only seven.

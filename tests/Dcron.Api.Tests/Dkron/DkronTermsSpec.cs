@@ -90,6 +90,12 @@ public sealed class DkronTermsSpec
         Assert.Equal(written, GoTime.Format(time!.Value));
     }
 
+    [Theory]
+    [InlineData("2027-02-01T24:00:00Z")]
+    [InlineData("2027-02-01T24:00:00+01:00")]
+    [InlineData("2027-02-01T24:00")]
+    public void Refuses_the_hour_24_as_Go_does(string text) => Assert.False(GoTime.TryParseLoosely(text, out _));
+
     [Fact]
     public void Parses_the_Go_zero_time_as_null()
     {
