@@ -76,6 +76,14 @@ public sealed class HttpRunner : IWorkRunner
             var cause = HttpFailures.GetInnermostMessage(fault);
             return RunEnd.Failed($"the answer broke off after {body.BytesRead} bytes: {cause}", status);
         }
+        // Brotli's decoder throws the second type.
+        catch (Exception fault)
+            when (fault is InvalidDataException or (InvalidOperationException and not ObjectDisposedException))
+        {
+            var reason =
+                $"the response cannot be decoded after {body.BytesRead} bytes; check the server's Content-Encoding header";
+            return RunEnd.Failed(reason, status);
+        }
 
         if (IsExpectedStatus(work, status))
             return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);

@@ -228,6 +228,20 @@ public sealed class HttpRunnerSpec
     }
 
     [Theory]
+    [InlineData("gzip")]
+    [InlineData("deflate")]
+    [InlineData("br")]
+    public async Task Reports_a_response_that_does_not_match_its_Content_Encoding(string encoding)
+    {
+        await using var server = new OneAnswerServer(
+            $"HTTP/1.1 200 OK\r\nContent-Encoding: {encoding}\r\nContent-Length: 19\r\n\r\nnot compressed text"
+        );
+        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
+        Assert.Equal((Outcome.Failed, 200), (end.Outcome, end.ExitCode));
+        Assert.StartsWith("the response cannot be decoded after 0 bytes", end.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("ftp://example.com", "GET", "X", "v", "is not an absolute http or https URL")]
     [InlineData("no url", "GET", "X", "v", "is not an absolute http or https URL")]
     [InlineData("http://localhost:1", "GE T", "X", "v", "'GE T' is not an HTTP method")]
