@@ -98,7 +98,7 @@ public sealed class JobsPageSpec(UiCluster ui)
             await page.Page.GetByLabel("Search by name").PressAsync("Home");
             await page.Page.Keyboard.PressAsync("End");
 
-            await page.Page.Mouse.WheelAsync(0, 800);
+            await page.Page.Mouse.WheelAsync(0, 1000);
             await Assertions.Expect(FindRow(43)).ToBeInViewportAsync();
             await PutAsync(names[1]);
             await Assertions.Expect(FindRow(1)).ToBeAttachedAsync();
