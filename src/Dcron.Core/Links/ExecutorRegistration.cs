@@ -114,7 +114,10 @@ public sealed class ExecutorRegistration(
             var isHeard = FindGateway(node) is not null;
             if (isHeard)
                 absentSinceSeconds.Remove(node.Process);
-            if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
+            // This includes a barred executor. Its stop time is earlier than its lease's end, so fewer attempts are lost.
+            if (!isHeard && FindConfirmedStop(node) is { } end)
+                gone.Add(end);
+            else if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
             {
                 if (HasLeaseExpired(node, now))
                     gone.Add(
@@ -125,8 +128,6 @@ public sealed class ExecutorRegistration(
                         }
                     );
             }
-            else if (!isHeard && FindConfirmedStop(node) is { } end)
-                gone.Add(end);
             else if (!isHeard && IsAbsentTooLong(node))
                 bars[node.Process] = "no scheduler node received its heartbeats";
         }

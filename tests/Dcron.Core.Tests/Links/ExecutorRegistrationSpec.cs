@@ -61,6 +61,12 @@ public sealed class ExecutorRegistrationSpec
     [InlineData("CC? 60", "unheard")]
     [InlineData("MFM 1", "stopped")]
     [InlineData("HDH 1", "barred")]
+    // A stop is confirmed in the same way after the executor was downed or revoked.
+    [InlineData("HDH 1, MFM 1", "stopped")]
+    [InlineData("HDH 1, CCM 1", "stopped")]
+    [InlineData("HDH 1, CMM 1", "barred")]
+    [InlineData("HDH 1, CC? 60", "barred")]
+    [InlineData("HDH 1, takeover, MFM 1", "stopped")]
     public void Derives_the_executor_status_from_gateway_reports(string story, string expected)
     {
         Admit(Web);
