@@ -110,7 +110,8 @@ public sealed class ChangeScenariosSpec(UiCluster ui)
         await page.WaitForTextAsync("move to another node");
         await page.AssertAllLayoutsAsync("change-drain");
         await PressAsync(page, "Drain node");
-        await page.WaitForTextAsync("Undrain");
+        // The closing dialog returns the focus to this button. A key press before that can miss Undo.
+        await Assertions.Expect(page.FindByRole(AriaRole.Button, "Undrain")).ToBeFocusedAsync();
         await PressAsync(page, "Undo");
         await Assertions.Expect(page.FindByRole(AriaRole.Button, "Undrain")).ToBeHiddenAsync();
     }
