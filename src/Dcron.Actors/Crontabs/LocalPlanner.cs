@@ -215,12 +215,15 @@ internal sealed class LocalPlanner
         // caught up already.
         var catchesUp = !hasReceivedScan && savedBootId != LocalState.OutdatedBootId;
         var inChargeSince = catchesUp ? Instants.Earlier(scan.CronStoppedAt ?? Now, Now) : Now;
+        var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
+        var perNodeJobs = lines[true].Select(job => WithIsLocal(job, false)).ToList();
         if (!hasReceivedScan)
             ApplyToAllJobs(round, decision =>
-                HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince)
-            );
+            {
+                HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince);
+                CatchUpAfterSwap(decision);
+            });
         hasReceivedScan = true;
-        var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
         var inherited = FindInheritedPauses([.. lines[true], .. lines[false]], scan.InactiveLines);
         var known = onceLines.ToDictionary(line => line.Job.Name);
         InactiveLines = scan.InactiveLines;
@@ -234,14 +237,24 @@ internal sealed class LocalPlanner
             lastResultTimeByJob.Remove(id);
         foreach (var id in gone)
             round.DeleteJob(id);
-        foreach (var job in lines[true])
-            round.SaveCrontabLineJob(
-                WithIsLocal(job, false),
-                partition.Jobs.Find(job.Name) is null ? inChargeSince : Now,
-                inherited.GetValueOrDefault(job.Name)
-            );
+        foreach (var job in perNodeJobs)
+        {
+            var since = partition.Jobs.Find(job.Name) is null ? inChargeSince : Now;
+            round.SaveCrontabLineJob(job, since, inherited.GetValueOrDefault(job.Name));
+            if (since < Now)
+                round.ApplyRuleToJob(job.Name, CatchUpAfterSwap);
+        }
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
+
+        // A saved line that has been changed or removed since was not due under cron either.
+        void CatchUpAfterSwap(Decision decision)
+        {
+            if (inChargeSince == Now || decision.State is not { } job || !perNodeJobs.Contains(job.Definition))
+                return;
+            CronSwaps.CatchUp(decision, inChargeSince);
+            Planning.PlanDueTimes(decision, NodeWasDownReason);
+        }
 
         DeclaredLine ToOnceLine(JobDefinition job)
         {
@@ -292,11 +305,14 @@ internal sealed class LocalPlanner
             (job.Pause is not null && !jobsUnknownToScheduler.Contains(job.Name)) || pauses.ContainsKey(job.Name);
         foreach (var id in partition.Jobs.AllJobs.Where(NeedsSync).Select(job => job.Name).ToList())
             round.ApplyRuleToJob(id, decision => LocalJobs.SyncPauseFromMirror(decision, pauses.GetValueOrDefault(id)));
-        DeclaredLine WithPause(DeclaredLine line) => line with { Pause = pauses.GetValueOrDefault(line.Job.Name) };
-        onceLines =
-        [
-            .. onceLines.Select(line => jobsUnknownToScheduler.Contains(line.Job.Name) ? line : WithPause(line)),
-        ];
+        // The scheduler now has the line's job. If it loses that job, the new one must not catch up again.
+        DeclaredLine Sync(DeclaredLine line) =>
+            line with
+            {
+                Pause = pauses.GetValueOrDefault(line.Job.Name),
+                IsSinceCronStopped = false,
+            };
+        onceLines = [.. onceLines.Select(line => jobsUnknownToScheduler.Contains(line.Job.Name) ? line : Sync(line))];
         acceptedManualRuns.RemoveWhere(id =>
             Now - id.Due > MisfirePolicy.MisfireThreshold && !orders.Executions.Any(wanted => wanted.Id == id)
         );

@@ -168,7 +168,7 @@ public static class Planning
     }
 
     // Opens an execution that then waits for a node or a slot.
-    private static bool TryPlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
+    internal static bool TryPlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
     {
         if (id.Due > decision.Now)
             return false;
@@ -187,7 +187,7 @@ public static class Planning
     }
 
     // Never skip in advance: the calendar, schedule or pause may change, and a skip is final.
-    private static bool TrySkipCalendarExclusion(Decision decision, DateTimeOffset due)
+    internal static bool TrySkipCalendarExclusion(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now)
             return false;

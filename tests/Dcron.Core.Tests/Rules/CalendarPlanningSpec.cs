@@ -367,6 +367,18 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
+    public void The_catch_up_after_a_swap_with_cron_skips_excluded_due_times()
+    {
+        var story = new Story { ArmAhead = TimeSpan.Zero }.SetCalendars(OneMinuteWindow);
+        story.Put(JobWithCalendar("@every 30s"));
+
+        story.At(155).ApplyRule(decision => CronSwaps.CatchUp(decision, cronStoppedAt: Story.Noon));
+
+        Assert.Equal([30.0, 120, 150], story.OpenDueTimes);
+        Assert.False(Assert.Single(story.Skips).IsUnintended);
+    }
+
+    [Fact]
     public void A_calendar_change_does_not_apply_to_past_due_times()
     {
         var story = new Story().SetCalendars(new CalendarDefinition { Name = Name });

@@ -5,9 +5,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// declare their lines again.</summary>
 internal sealed class OnceLineElections(Partition partition, CrontabTable table, CrontabReconciler reconciler)
 {
-    // After this time, a missing job no longer proves that its line has not run since cron stopped.
-    private static readonly TimeSpan MaxCronSwapDuration = TimeSpan.FromMinutes(3);
-
     private readonly Dictionary<JobId, Election> lastElections = [];
     private readonly HashSet<JobId> outdatedLines = [];
 
@@ -120,17 +117,17 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
             .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
             .ToList();
         var catchesUp = declared.TrueForAll(one =>
-            one.Line.IsSinceCronStopped
-            && one.Line.Since <= round.Now
-            && round.Now - one.Line.Since < MaxCronSwapDuration
+            one.Line.IsSinceCronStopped && CronSwaps.IsRecent(one.Line.Since, round.Now)
         );
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(catchesUp ? round.Now - MaxCronSwapDuration : round.Now)
+            .Append(catchesUp ? round.Now - CronSwaps.MaxDuration : round.Now)
             .Max();
         var pauses = declared.Select(one => reconciler.GetOwnPause(round, one.Node, one.Line));
         round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
+        if (catchesUp)
+            round.ApplyRuleToJob(onceLine.Name, decision => CronSwaps.CatchUp(decision, since));
     }
 
     /// <summary>The result of an election, and the changes since.</summary>

@@ -222,7 +222,9 @@ internal sealed class PartitionRound
             return;
         var trashed = job is { Deleted: false } ? null : partition.DeletedJobs.Find(line.Name, Now);
         var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
-        DecideAndCommit(line.Name, before => JobDecisions.Decide(before, put, Context with { Now = at }));
+        // What follows a past time may be overdue already, so it must not be armed as if it were upcoming.
+        var context = Context with { Now = at, ArmAhead = at < Now ? TimeSpan.Zero : Context.ArmAhead };
+        DecideAndCommit(line.Name, before => JobDecisions.Decide(before, put, context));
     }
 
     public void DeleteJob(JobId id) =>
