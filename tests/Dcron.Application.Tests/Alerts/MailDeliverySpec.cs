@@ -71,6 +71,32 @@ public sealed class MailDeliverySpec : IDisposable
     }
 
     [Theory]
+    [InlineData("jörg@example.org", "250 test", "To: ops@example.org", "rejected for jörg@example.org (553 no)")]
+    [InlineData("ops@bücher.example", "250 test", "To: ops@xn--bcher-kva.example, ops@example.org", "accepted")]
+    [InlineData("a\u200b@example.org", "250 SMTPUTF8", "To: ops@example.org", "skipped 1 invalid address")]
+    public async Task An_international_address_does_not_make_a_strict_server_refuse_the_email(
+        string address,
+        string extension,
+        string header,
+        string detail
+    )
+    {
+        smtp.ServeSmtp(line =>
+            line.StartsWith("EHLO", StringComparison.Ordinal) ? $"250-test\r\n250-8BITMIME\r\n{extension}"
+            : !Ascii.IsValid(line) ? "553 no"
+            : line == "." && !Ascii.IsValid(string.Concat(smtp.MailLines)) ? "554 8-bit data"
+            : null
+        );
+        using var channel = CreateChannel($"email.to = [\"{address}\", \"ops@example.org\"]");
+
+        var receipt = await channel.SendAsync(Failed);
+
+        Assert.Contains(detail, receipt.Detail);
+        Assert.Equal(DeliveryState.Delivered, receipt.State);
+        Assert.Contains(header, smtp.MailLines);
+    }
+
+    [Theory]
     [InlineData("534 5.7.9 Application-specific password required")]
     [InlineData("535 5.7.139 SmtpClientAuthentication is disabled")]
     [InlineData("550 5.7.30 Basic authentication is not supported")]

@@ -13,6 +13,9 @@ internal sealed class ScriptedServer : IDisposable
     /// <summary>SMTP commands, or HTTP request bodies.</summary>
     public ConcurrentQueue<string> Received { get; } = [];
 
+    /// <summary>The lines of the emails, with one character per byte.</summary>
+    public ConcurrentQueue<string> MailLines { get; } = [];
+
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
     /// <param name="reply">Returns the reply to a command or to the final dot: null for the default reply, or empty for
@@ -27,8 +30,8 @@ internal sealed class ScriptedServer : IDisposable
                     if (line == "DATA")
                         await writer.WriteAsync("354 go\r\n");
                     if (line == "DATA")
-                        while (line is not (null or "."))
-                            line = await reader.ReadLineAsync();
+                        while ((line = await reader.ReadLineAsync()) is not (null or "."))
+                            MailLines.Enqueue(line);
                     Received.Enqueue(line ??= "");
                     var text = reply(line)
                         ?? line.Split(' ')[0] switch

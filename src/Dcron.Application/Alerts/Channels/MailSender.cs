@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
@@ -38,7 +39,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
             return new DeliveryResult(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
         var subject = content.Subject.ReplaceLineEndings(" ");
-        using var mail = new MimeMessage([smtp.From], recipients.ValidAddresses, subject, body)
+        using var mail = new MimeMessage([smtp.From], [], subject, body)
         {
             Date = clock.GetUtcNow(),
             MessageId = $"{delivery}@{smtp.From.Domain}",
@@ -152,8 +153,13 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
         Deadline deadline
     )
     {
+        var supportsUtf8 = client.Capabilities.Contains(SmtpCapability.UTF8);
         while (recipients.ValidAddresses.Count > 0)
         {
+            // Without SMTPUTF8, a non-ASCII header makes a strict server refuse the message for everyone. The envelope
+            // keeps such an address, because many servers accept it there.
+            mail.To.Clear();
+            mail.To.AddRange(recipients.ValidAddresses.Where(to => supportsUtf8 || Ascii.IsValid(to.LocalPart)));
             try
             {
                 var request = new Request(mail, smtp.From, recipients, replies) { TransferProgress = deadline };
