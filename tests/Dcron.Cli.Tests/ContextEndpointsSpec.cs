@@ -91,9 +91,11 @@ public sealed class ContextEndpointsSpec : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Sends_the_current_token_only_to_nodes_of_the_same_cluster(bool sameCluster)
+    [InlineData("job list --endpoint URL", true)]
+    [InlineData("job list --endpoint URL", false)]
+    [InlineData("pbm URL cluster show", true)]
+    [InlineData("pbm URL cluster show", false)]
+    public async Task Sends_the_current_token_only_to_nodes_of_the_same_cluster(string command, bool sameCluster)
     {
         var now = TimeProvider.System.GetUtcNow();
         var ours = CertificateAuthority.Create("Ours", now);
@@ -125,7 +127,7 @@ public sealed class ContextEndpointsSpec : IDisposable
         await File.WriteAllTextAsync(authorities, Pem.Export([foreign.Certificate]));
         var variables = CliRun.WithConfigIn(folder, ("DCRON_CA_FILE", authorities));
 
-        var run = await CliRun.RunAsync(["job", "list", "--endpoint", server.Urls.First()], change: terminal =>
+        var run = await CliRun.RunAsync(command.Replace("URL", server.Urls.First()).Split(' '), change: terminal =>
             variables(terminal) with
             {
                 Clock = TimeProvider.System,

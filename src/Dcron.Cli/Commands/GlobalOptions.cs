@@ -44,7 +44,7 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     /// <param name="endpoints">The URLs to connect to. If null, they come from the options, environment or current
     /// context.</param>
-    /// <param name="endpointToken">The token for those URLs. If null, it comes from the environment.</param>
+    /// <param name="endpointToken">The token for those URLs. If null, it is chosen as for <c>--endpoint</c>.</param>
     /// <exception cref="Failure">An option has an invalid value.</exception>
     public Session OpenSession(
         ParseResult parsed,
@@ -60,7 +60,7 @@ internal sealed class GlobalOptions(Terminal terminal)
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(OutputFormatOption), ignoreCase: true);
         return new Session(Terminal, form, () =>
         {
-            var targets = endpoints is null ? FindEndpoints(parsed) : endpoints.Select(ToEndpoint).ToList();
+            var targets = endpoints is null ? FindEndpoints(parsed) : endpoints.SelectMany(ToEndpoints).ToList();
             // The shared key groups all requests of one command into a single change for undo.
             var key = Guid.NewGuid().ToString("n");
             return new DcronApiClient(
@@ -68,8 +68,11 @@ internal sealed class GlobalOptions(Terminal terminal)
             );
         });
 
-        ApiEndpoint ToEndpoint(string url) =>
-            CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken);
+        List<ApiEndpoint> ToEndpoints(string url)
+        {
+            var address = ParseNodeUrl(url, "the address");
+            return endpointToken is null ? GetEndpointsForAddress(address) : [CreateEndpoint(address, endpointToken)];
+        }
     }
 
     /// <param name="from">The origin of the text, for the error message.</param>
