@@ -51,8 +51,8 @@
   }
   addEventListener('pagehide', savePageState);
 
-  // Signing out deletes drafts, so that the next user cannot see them. It also suppresses the reload in onSessionEnded(),
-  // because the browser is already navigating to the sign-in page.
+  // Signing out deletes drafts, so that the next user cannot see them. It also suppresses the reload in
+  // onSessionEnded(), because the browser is already navigating to the sign-in page.
   let isSigningOut = false;
   document.addEventListener('submit', (e) => {
     isSigningOut = e.target.matches('[action=sign-out]');
@@ -84,7 +84,7 @@
     scrollTarget = scrollPositions[getHistoryIndex()] || null;
   });
   for (const type of ['wheel', 'touchmove', 'keydown', 'pointerdown'])
-    addEventListener(type, stopRestoringScroll, { passive: true });
+    addEventListener(type, stopRestoringScroll, { capture: true, passive: true });
   // The heading gets the focus as soon as the new page is rendered.
   document.addEventListener('focusin', (e) => {
     if (scrollTarget === null || e.target.tagName !== 'H1') return;
@@ -207,8 +207,8 @@
     }
   }).observe(html, { childList: true, subtree: true });
 
-  // Blazor's Virtualize listens on the document for these keys, even in a text field, and then holds the page at its top or
-  // bottom. The browser's own handling is enough.
+  // Blazor's Virtualize listens on the document for these keys, even in a text field, and then holds the page at its
+  // top or bottom. The browser's own handling is enough.
   html.addEventListener('keydown', (e) => {
     if (e.key === 'Home' || e.key === 'End') e.stopPropagation();
   });

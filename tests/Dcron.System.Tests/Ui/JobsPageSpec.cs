@@ -111,6 +111,15 @@ public sealed class JobsPageSpec(UiCluster ui)
             await PutAsync(names[0]);
             await Assertions.Expect(FindRow(0)).ToBeAttachedAsync();
             await Assertions.Expect(FindRow(140)).ToBeInViewportAsync();
+
+            // In a taller window, Back cannot reach the old position. The page keeps trying until a key is pressed.
+            await FindRow(140).ClickAsync();
+            await Assertions.Expect(page.FindByRole(AriaRole.Heading, names[140])).ToBeFocusedAsync();
+            await page.Page.SetViewportSizeAsync(1440, 1200);
+            await page.Page.GoBackAsync();
+            await Assertions.Expect(page.FindByRole(AriaRole.Heading, "Jobs")).ToBeFocusedAsync();
+            await page.Page.Keyboard.PressAsync("Home");
+            await Assertions.Expect(FindRow(0)).ToBeInViewportAsync();
         }
         finally
         {
