@@ -20,17 +20,17 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 jq libicu72 procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases.
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - if: contains(inputs.command, 'kubernetes')
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-root-path: /opt/mamba
           environment-name: kubernetes
@@ -40,7 +40,7 @@ jobs:
           export PATH="$PATH:/opt/mamba/envs/kubernetes/bin"
           ${{ inputs.command }}
       - if: inputs.upload-packages
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: packages
           path: artifacts/packages

@@ -12,7 +12,7 @@ jobs:
   version:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Check that the source and the changelog have the tag's version
         run: |
           grep --fixed-strings "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
@@ -42,7 +42,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - run: sha256sum --check --strict SHA256SUMS
