@@ -77,15 +77,18 @@ public sealed class ContextEndpointsSpec : IDisposable
         Assert.Empty(server.Requests);
     }
 
-    [Fact]
-    public async Task Sends_a_context_token_to_another_endpoint_only_with_the_context_option()
+    [Theory]
+    [InlineData("job list --endpoint URL")]
+    [InlineData("pbm URL cluster show")]
+    public async Task Sends_a_context_token_to_another_endpoint_only_with_the_context_option(string command)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
         await AddContextAsync("s3cret", unreachableUrl);
+        var words = command.Replace("URL", server.Url).Split(' ');
 
-        await RunAsync("job", "list", "--endpoint", server.Url);
+        await RunAsync(words);
         Assert.DoesNotContain("Authorization", server.Headers.Keys);
-        await RunAsync("job", "list", "--endpoint", server.Url, "--context", "c");
+        await RunAsync([.. words, "--context", "c"]);
 
         Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
     }

@@ -71,7 +71,9 @@ internal sealed class GlobalOptions(Terminal terminal)
         List<ApiEndpoint> ToEndpoints(string url)
         {
             var address = ParseNodeUrl(url, "the address");
-            return endpointToken is null ? GetEndpointsForAddress(address) : [CreateEndpoint(address, endpointToken)];
+            return endpointToken is null
+                ? GetEndpointsForAddress(address, parsed.GetValue(ContextOption))
+                : [CreateEndpoint(address, endpointToken)];
         }
     }
 
@@ -98,22 +100,23 @@ internal sealed class GlobalOptions(Terminal terminal)
         var context = parsed.GetValue(ContextOption);
         var token = EnvironmentToken;
         if (parsed.GetValue(EndpointOption) is { } given)
-            return context is null
-                ? GetEndpointsForAddress(ParseNodeUrl(given, "--endpoint"))
-                : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
+            return GetEndpointsForAddress(ParseNodeUrl(given, "--endpoint"), context);
         if (context is not null)
             return GetContextEndpoints(context, FindContextToken(context));
         if (Terminal.GetEnvironmentVariable(EndpointVariable)?.Trim() is { Length: > 0 } variable)
-            return GetEndpointsForAddress(ParseNodeUrl(variable, EndpointVariable));
+            return GetEndpointsForAddress(ParseNodeUrl(variable, EndpointVariable), context: null);
         if (ContextFile.LoadForCurrentUser(Terminal)?.CurrentContextName is { } used)
             return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
         var scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https";
         return [CreateEndpoint(new UriBuilder(DefaultEndpoint) { Scheme = scheme }.Uri, token)];
     }
 
-    // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
-    private List<ApiEndpoint> GetEndpointsForAddress(Uri address)
+    // Without --context or DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that
+    // cluster.
+    private List<ApiEndpoint> GetEndpointsForAddress(Uri address, string? context)
     {
+        if (context is not null)
+            return [CreateEndpoint(address, FindContextToken(context))];
         var mayUseContextToken =
             EnvironmentToken is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" };
         if (!mayUseContextToken || FindCurrentClusterToken() is not { } token)
