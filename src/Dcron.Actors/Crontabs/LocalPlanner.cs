@@ -216,7 +216,6 @@ internal sealed class LocalPlanner
         var catchesUp = !hasReceivedScan && savedBootId != LocalState.OutdatedBootId;
         var inChargeSince = catchesUp ? Instants.Earlier(scan.CronStoppedAt ?? Now, Now) : Now;
         var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
-        var perNodeJobs = lines[true].Select(job => WithIsLocal(job, false)).ToList();
         if (!hasReceivedScan)
             ApplyToAllJobs(round, decision =>
             {
@@ -237,20 +236,22 @@ internal sealed class LocalPlanner
             lastResultTimeByJob.Remove(id);
         foreach (var id in gone)
             round.DeleteJob(id);
-        foreach (var job in perNodeJobs)
+        foreach (var job in lines[true])
         {
             var since = partition.Jobs.Find(job.Name) is null ? inChargeSince : Now;
-            round.SaveCrontabLineJob(job, since, inherited.GetValueOrDefault(job.Name));
+            round.SaveCrontabLineJob(WithIsLocal(job, false), since, inherited.GetValueOrDefault(job.Name));
             if (since < Now)
                 round.ApplyRuleToJob(job.Name, CatchUpAfterSwap);
         }
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
 
-        // A saved line that has been changed or removed since was not due under cron either.
         void CatchUpAfterSwap(Decision decision)
         {
-            if (inChargeSince == Now || decision.State is not { } job || !perNodeJobs.Contains(job.Definition))
+            if (inChargeSince == Now || decision.State is not { Definition: var saved })
+                return;
+            // A saved line that has been changed or removed since was not due under cron either.
+            if (!lines[true].Any(job => job.Name == saved.Name && job.Crontab!.Digest == saved.Crontab!.Digest))
                 return;
             CronSwaps.CatchUp(decision, inChargeSince);
             Planning.PlanDueTimes(decision, NodeWasDownReason);
@@ -258,12 +259,13 @@ internal sealed class LocalPlanner
 
         DeclaredLine ToOnceLine(JobDefinition job)
         {
-            if (known.TryGetValue(job.Name, out var line))
-                return line with { Job = job };
-            return new DeclaredLine(job, inChargeSince, inherited.GetValueOrDefault(job.Name))
-            {
-                IsSinceCronStopped = inChargeSince < Now,
-            };
+            var line = known.TryGetValue(job.Name, out var earlier)
+                ? earlier with
+                {
+                    Job = job,
+                }
+                : new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name));
+            return inChargeSince < Now ? line with { Since = inChargeSince, IsSinceCronStopped = true } : line;
         }
     }
 
@@ -288,6 +290,8 @@ internal sealed class LocalPlanner
 
     private void HandleMissedDueTimes(Decision decision, bool cronHasRun, DateTimeOffset inChargeSince)
     {
+        if (savedBootId != LocalState.OutdatedBootId)
+            CronSwaps.SkipExpiredCatchUps(decision, hasRebooted: savedBootId != bootId, NodeWasDownReason);
         if (cronHasRun)
             LocalJobs.SkipOverdueDueTimes(decision, "cron was in charge of this line", inChargeSince);
         else if (savedBootId == LocalState.OutdatedBootId)

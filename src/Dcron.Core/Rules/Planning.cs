@@ -149,7 +149,7 @@ public static class Planning
         return SkipDueTime(decision, due, noNode);
     }
 
-    private static bool SkipDueTime(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
+    internal static bool SkipDueTime(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
     {
         decision.Emit(CreateSkippedEvent(decision.Job, decision.Context, SecondBefore(due), due, reason, unintended));
         return true;

@@ -59,14 +59,45 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Equal(CrontabWorld.Origin.AddMinutes(1), Assert.Single(planner.UnfinishedRuns).Execution.Due);
     }
 
-    [Fact]
-    public void After_three_minutes_the_due_time_is_skipped_and_the_reason_names_the_node()
+    [Theory]
+    [InlineData("boot", 20, true)]
+    [InlineData("boot", 3600, false)]
+    [InlineData("next boot", 20, false)]
+    public void A_waiting_catch_up_survives_only_a_short_restart(string boot, int downSeconds, bool survives)
     {
-        Swap(181, Daily);
+        StopCron(secondsUntilStart: 67);
+        var scan = new WatchedCrontabs([Daily.ToWatchedLine("a")], []);
+        var first = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
+        first.RunRound([scan with { CronStoppedAt = world.CronStoppedAt }], world.Now);
+        var later = world.Now.AddSeconds(downSeconds);
+        var second = new LocalPlanner(SimulatedScheduler.Settings, first.State, boot, later, NoLogger.Instance);
+
+        var results = second.RunRound([scan], later).Results;
+
+        Assert.Equal(survives, second.UnfinishedRuns.Any());
+        Assert.Equal(survives ? [] : [Outcome.Skipped], results.Runs.Select(run => run.FinalOutcome!.Outcome));
+    }
+
+    [Theory]
+    [InlineData(false, "its node was not running")]
+    [InlineData(true, "no scheduler or no store was there to start it")]
+    public void After_three_minutes_the_due_time_is_skipped_with_its_cause(bool isOnce, string cause)
+    {
+        Swap(181, Daily with { IsOnce = isOnce });
         world.Run(5);
 
         Assert.Empty(world.Starts);
-        Assert.Equal(["misfire: its node was not running; the policy is skip"], SkipReasons);
+        Assert.Equal([$"misfire: {cause}; the policy is skip"], SkipReasons);
+    }
+
+    [Fact]
+    public void A_queue_of_catch_ups_keeps_its_limit()
+    {
+        var line = new Line("frequent", "* * * * * *", "hang") { Overlap = OverlapPolicy.Queue };
+        Swap(170, line);
+        world.Run(1);
+
+        Assert.InRange(Assert.Single(world.Machines[0].SavedState!.Jobs).Open.Length, 100, 101);
     }
 
     [Theory]
@@ -120,6 +151,26 @@ public sealed class CronSwapSpec : IDisposable
         world.Run(5);
 
         Assert.Equal(Daily.IdOn("a"), Assert.Single(world.Starts).Id.Execution.Job);
+    }
+
+    [Fact]
+    public void A_second_swap_catches_up_a_once_line_whose_job_was_removed()
+    {
+        var line = Daily with { IsOnce = true };
+        var a = world.AddMachine("a", line);
+        world.Run(2);
+        a.Crash();
+        a.WatchesCrontabs = false;
+        a.Start();
+        world.Run(15);
+        Assert.Null(world.FindJob(line.IdOn("a")));
+        a.Crash();
+        a.WatchesCrontabs = true;
+        StopCron(secondsUntilStart: 67);
+        a.Start(cronHasRun: true);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
     }
 
     private Machine Swap(int seconds, params Line[] lines)

@@ -116,18 +116,20 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
             .GetNodesWithLine(onceLine.Name)
             .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
             .ToList();
-        var catchesUp = declared.TrueForAll(one =>
-            one.Line.IsSinceCronStopped && CronSwaps.IsRecent(one.Line.Since, round.Now)
-        );
+        var followsSwap = declared.TrueForAll(one => one.Line.IsSinceCronStopped && one.Line.Since <= round.Now);
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(catchesUp ? round.Now - CronSwaps.MaxDuration : round.Now)
+            .Append(followsSwap ? declared[0].Line.Since : round.Now)
             .Max();
         var pauses = declared.Select(one => reconciler.GetOwnPause(round, one.Node, one.Line));
         round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
-        if (catchesUp)
-            round.ApplyRuleToJob(onceLine.Name, decision => CronSwaps.CatchUp(decision, since));
+        if (followsSwap)
+            round.ApplyRuleToJob(onceLine.Name, decision =>
+            {
+                CronSwaps.CatchUp(decision, since);
+                LocalJobs.SkipOverdueDueTimes(decision, Planning.SchedulerUnavailableCause);
+            });
     }
 
     /// <summary>The result of an election, and the changes since.</summary>
