@@ -259,13 +259,12 @@ internal sealed class LocalPlanner
 
         DeclaredLine ToOnceLine(JobDefinition job)
         {
-            var line = known.TryGetValue(job.Name, out var earlier)
-                ? earlier with
-                {
-                    Job = job,
-                }
-                : new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name));
-            return inChargeSince < Now ? line with { Since = inChargeSince, IsSinceCronStopped = true } : line;
+            var line = known.GetValueOrDefault(job.Name) ?? new(job, Now, inherited.GetValueOrDefault(job.Name));
+            if (inChargeSince < Now)
+                return new(job, inChargeSince, line.Pause) { IsSinceCronStopped = true };
+            // cron did not run an edited line.
+            var isEdited = line.Job.Crontab!.Digest != job.Crontab!.Digest;
+            return new(job, line.Since, line.Pause) { IsSinceCronStopped = line.IsSinceCronStopped && !isEdited };
         }
     }
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
@@ -31,7 +32,10 @@ public static class CronSwaps
     /// down for long. They would otherwise start however late.</summary>
     public static void SkipExpiredCatchUps(Decision decision, bool hasRebooted, string cause)
     {
-        if (decision.State is not { } job || job.HasAttemptInPhase(AttemptPhase.Armed))
+        if (decision.State is not { } job)
+            return;
+        // These catch-ups wait for an earlier run, as any queued run does.
+        if (job.Definition.Overlap == OverlapPolicy.Queue && job.HasAttemptInPhase(AttemptPhase.Armed))
             return;
         var reason = Misfires.FormatSkipReason(job.Definition.Misfire, cause);
         var expired =

@@ -173,6 +173,61 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
     }
 
+    [Fact]
+    public void A_once_line_does_not_repeat_what_another_node_ran_during_the_swap()
+    {
+        var line = Daily with { IsOnce = true };
+        var b = world.AddMachine("b", line);
+        StopCron(secondsUntilStart: 20);
+        b.WriteCrontab();
+        world.Run(20);
+        Assert.Null(world.FindJob(line.IdOn("a")));
+
+        world.AddMachine("a", line);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
+        Assert.Empty(SkipReasons);
+    }
+
+    [Fact]
+    public void A_once_line_that_is_edited_before_it_reaches_a_scheduler_starts_from_then()
+    {
+        StopCron(secondsUntilStart: 10);
+        var a = world.AddMachine("a", isOnline: false, Daily with { IsOnce = true });
+        world.CronStoppedAt = null;
+        world.Run(200);
+        var edited = Daily with { IsOnce = true, Schedule = "2 10 * * *" };
+        a.WriteCrontab(edited);
+        a.SetOnline(true);
+        world.Run(5);
+
+        Assert.NotNull(world.FindJob(edited.IdOn("a")));
+        Assert.Empty(world.Starts);
+        Assert.Empty(SkipReasons);
+    }
+
+    [Fact]
+    public void A_run_from_before_the_return_to_cron_does_not_keep_a_catch_up_alive()
+    {
+        var line = new Line("slow", "0,1 10 * * *", "hang");
+        world.Now = CrontabWorld.Origin.AddSeconds(-2);
+        var a = world.AddMachine("a", line);
+        world.Run(5);
+        a.Crash();
+        StopCron(secondsUntilStart: 67);
+        var scan = new WatchedCrontabs([line.ToWatchedLine("a")], []) { HasCronDaemonRunSinceLastLock = true };
+        var first = new LocalPlanner(SimulatedScheduler.Settings, a.SavedState, "boot", world.Now, NoLogger.Instance);
+        first.RunRound([scan with { CronStoppedAt = world.CronStoppedAt }], world.Now);
+        Assert.Equal(2, first.UnfinishedRuns.Count());
+        var later = world.Now.AddHours(1);
+        var second = new LocalPlanner(SimulatedScheduler.Settings, first.State, "boot", later, NoLogger.Instance);
+
+        second.RunRound([scan], later);
+
+        Assert.Equal(CrontabWorld.Origin, Assert.Single(second.UnfinishedRuns).Execution.Due);
+    }
+
     private Machine Swap(int seconds, params Line[] lines)
     {
         StopCron(seconds);

@@ -117,10 +117,12 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
             .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
             .ToList();
         var followsSwap = declared.TrueForAll(one => one.Line.IsSinceCronStopped && one.Line.Since <= round.Now);
+        // Another node may have run the line until its job was deleted.
+        var deletedAt = partition.DeletedJobs.Find(onceLine.Name, round.Now)?.DeletedAt;
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(followsSwap ? declared[0].Line.Since : round.Now)
+            .Append(followsSwap ? deletedAt ?? DateTimeOffset.MinValue : round.Now)
             .Max();
         var pauses = declared.Select(one => reconciler.GetOwnPause(round, one.Node, one.Line));
         round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
