@@ -215,13 +215,15 @@ internal sealed class LocalPlanner
         // caught up already.
         var catchesUp = !hasReceivedScan && savedBootId != LocalState.OutdatedBootId;
         var inChargeSince = catchesUp ? Instants.Earlier(scan.CronStoppedAt ?? Now, Now) : Now;
+        var followsSwap = inChargeSince < Now;
+        var mayHaveRunMeanwhile = scan.HasCronDaemonRunSinceLastLock || (!hasReceivedScan && !catchesUp);
         var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
-        if (!hasReceivedScan)
-            ApplyToAllJobs(round, decision =>
-            {
-                HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince);
-                CatchUpAfterSwap(decision);
-            });
+        // The due times of a swap are planned last, because the saved lines may have been edited under cron.
+        if (followsSwap)
+            foreach (var job in partition.Jobs.Snapshot())
+                round.ApplyRuleWithoutPlanning(job.Name, HandleDowntime);
+        else if (!hasReceivedScan)
+            ApplyToAllJobs(round, HandleDowntime);
         hasReceivedScan = true;
         var inherited = FindInheritedPauses([.. lines[true], .. lines[false]], scan.InactiveLines);
         var known = onceLines.ToDictionary(line => line.Job.Name);
@@ -238,33 +240,31 @@ internal sealed class LocalPlanner
             round.DeleteJob(id);
         foreach (var job in lines[true])
         {
-            var since = partition.Jobs.Find(job.Name) is null ? inChargeSince : Now;
+            // The node may have run the line of a file that cron does not read, even after cron stopped.
+            var planned = followsSwap ? partition.Jobs.Find(job.Name)?.Cursor : null;
+            var since = Instants.Later(inChargeSince, planned ?? inChargeSince);
             round.SaveCrontabLineJob(WithIsLocal(job, false), since, inherited.GetValueOrDefault(job.Name));
-            if (since < Now)
-                round.ApplyRuleToJob(job.Name, CatchUpAfterSwap);
         }
+        if (followsSwap)
+            ApplyToAllJobs(round, decision =>
+            {
+                CronSwaps.CatchUp(decision, inChargeSince);
+                Planning.PlanDueTimes(decision, NodeWasDownReason);
+            });
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
 
-        void CatchUpAfterSwap(Decision decision)
-        {
-            if (inChargeSince == Now || decision.State is not { Definition: var saved })
-                return;
-            // A saved line that has been changed or removed since was not due under cron either.
-            if (!lines[true].Any(job => job.Name == saved.Name && job.Crontab!.Digest == saved.Crontab!.Digest))
-                return;
-            CronSwaps.CatchUp(decision, inChargeSince);
-            Planning.PlanDueTimes(decision, NodeWasDownReason);
-        }
+        void HandleDowntime(Decision decision) =>
+            HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince);
 
         DeclaredLine ToOnceLine(JobDefinition job)
         {
             var line = known.GetValueOrDefault(job.Name) ?? new(job, Now, inherited.GetValueOrDefault(job.Name));
-            if (inChargeSince < Now)
+            if (followsSwap)
                 return new(job, inChargeSince, line.Pause) { IsSinceCronStopped = true };
-            // cron did not run an edited line.
-            var isEdited = line.Job.Crontab!.Digest != job.Crontab!.Digest;
-            return new(job, line.Since, line.Pause) { IsSinceCronStopped = line.IsSinceCronStopped && !isEdited };
+            // The due times of a new schedule were not missed in the swap.
+            var isStillOwed = line.IsSinceCronStopped && !mayHaveRunMeanwhile && line.Job.Schedule.Equals(job.Schedule);
+            return new(job, line.Since, line.Pause) { IsSinceCronStopped = isStillOwed };
         }
     }
 

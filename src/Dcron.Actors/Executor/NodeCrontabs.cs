@@ -67,8 +67,9 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     internal void PublishScan(WatchedCrontabs scan)
     {
-        linesByJob = scan.Lines.ToDictionary(line => line.Job.Name);
+        // In this order, an executor that finds a line also finds until when cron ran it.
         LatestScan = scan;
+        linesByJob = scan.Lines.ToDictionary(line => line.Job.Name);
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
@@ -84,6 +85,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         var duplicate = attempt.Trigger == Trigger.Manual ? null : DuplicateLines.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest)
             whySkipped = StoredReason.FormatDeclined(node);
+        else if (!line.Job.IsLocal && CronSwaps.MayHaveRunUnderCron(attempt.Id.Execution, LatestScan?.CronRanUntil))
+            whySkipped = StoredReason.FormatDeclinedAsInactive(node, "cron was in charge of it at the due time");
         else if (duplicate is not null)
             whySkipped = StoredReason.FormatDuplicate(duplicate.Of);
         else if (FindRunUnderEarlierName(attempt) is { } earlier)

@@ -36,6 +36,10 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     /// <summary>When that daemon stopped, if known. Nobody has started the due times after it.</summary>
     public DateTimeOffset? CronStoppedAt { get; init; }
+
+    /// <summary>The latest time at which cron may have started a line. Null if this process has found no trace of cron,
+    /// as after a reboot. Unlike <see cref="CronStoppedAt"/>, every later scan repeats it.</summary>
+    public DateTimeOffset? CronRanUntil { get; init; }
 }
 
 /// <summary>One line of a watched crontab.</summary>

@@ -10,6 +10,9 @@ public static class CronSwaps
     // A longer gap is an outage, which a line does not catch up on.
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
 
+    // A new executor reports the results of earlier runs just after it becomes available.
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(5);
+
     /// <summary>Opens a catch-up for each unplanned due time up to now. An ordinary run would become a misfire if the
     /// node or its executor starts slowly.</summary>
     public static void CatchUp(Decision decision, DateTimeOffset cronStoppedAt)
@@ -21,12 +24,27 @@ public static class CronSwaps
         {
             if (job.Definition.WhyExcluded(due) is not null)
                 Planning.TrySkipCalendarExclusion(decision, due);
-            else if (OverlapRules.GetOverlapSkipReason(job) is { } overlap)
+            else if (HasCatchUp(job) && OverlapRules.GetOverlapSkipReason(job) is { } overlap)
                 Planning.SkipDueTime(decision, due, overlap);
             else if (!ZoneRuleChanges.TrySkipRepeat(decision, due))
                 Planning.TryPlanWithoutNode(decision, ExecutionId.Scheduled(job.Name, due), Trigger.CatchUp);
         }
+
+        // The overlap policy is applied to the first catch-up when it is placed.
+        bool HasCatchUp(JobState job) => job.Open.Any(open => open.Due > cronStoppedAt);
     }
+
+    /// <summary>The job of a <c>once</c> line can outlast a return to cron, and then orders a recent due time as soon
+    /// as the node is back. Only recent ones count, so that a clock that is set back does not stop the line.</summary>
+    public static bool MayHaveRunUnderCron(ExecutionId id, DateTimeOffset? cronRanUntil) =>
+        string.IsNullOrEmpty(id.Suffix) && id.Due <= cronRanUntil && cronRanUntil - id.Due < MaxDuration;
+
+    /// <summary>Whether a catch-up's overlap policy must wait for the executor to tell whether a run from before the
+    /// return to cron has ended.</summary>
+    internal static bool AwaitsExecutor(Decision decision, OpenExecution open) =>
+        open.Trigger == Trigger.CatchUp
+        && decision.Job.Definition.Crontab is not null
+        && decision.Context.Nodes.All(node => (decision.Now - node.AvailableSince)?.Duration() < ReportTime);
 
     /// <summary>Skips the catch-ups of a node that stopped before its executor was ready, if it has rebooted or was
     /// down for long. They would otherwise start however late.</summary>
@@ -35,7 +53,7 @@ public static class CronSwaps
         if (decision.State is not { } job)
             return;
         // These catch-ups wait for an earlier run, as any queued run does.
-        if (job.Definition.Overlap == OverlapPolicy.Queue && job.HasAttemptInPhase(AttemptPhase.Armed))
+        if (!hasRebooted && job.Definition.Overlap == OverlapPolicy.Queue && job.HasAttemptInPhase(AttemptPhase.Armed))
             return;
         var reason = Misfires.FormatSkipReason(job.Definition.Misfire, cause);
         var expired =

@@ -179,6 +179,8 @@ public static class PendingPlacement
     {
         if (attempt.Id.Number > 1 || open.Attempts.HasBegun || attempt.StartAt > decision.Now)
             return;
+        if (CronSwaps.AwaitsExecutor(decision, open))
+            return;
         switch (decision.Job.Definition.Overlap)
         {
             case OverlapPolicy.Skip:

@@ -23,6 +23,10 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     /// <inheritdoc cref="WatchedCrontabs.CronStoppedAt"/>
     public DateTimeOffset? CronStoppedAt { get; private set; }
 
+    /// <summary>Whether cron held the lock or left its pid. A missing file proves nothing, because a reboot removes
+    /// it too.</summary>
+    public bool HasFoundCron { get; private set; }
+
     public string? LockError { get; private set; }
 
     public string? RebootMarkerError { get; private set; }
@@ -56,6 +60,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             Dispose();
             IsCronRunning = e.HResult == EWouldBlock;
             cronHasRun |= IsCronRunning;
+            HasFoundCron |= IsCronRunning;
             CronStoppedAt = null;
             LockError = IsCronRunning
                 ? $"{path}: a cron daemon is running (or another node holds its lock), so Dcron does not run cron's own crontabs. Stop and disable cron"
@@ -125,7 +130,9 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
         }
 
-        cronHasRun |= isNew || RandomAccess.GetLength(lockHandle) > 0;
+        var hasPid = RandomAccess.GetLength(lockHandle) > 0;
+        cronHasRun |= isNew || hasPid;
+        HasFoundCron |= hasPid;
     }
 
     [LibraryImport("libc", SetLastError = true)]

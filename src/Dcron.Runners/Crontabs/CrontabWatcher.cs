@@ -76,6 +76,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         {
             HasCronDaemonRunSinceLastLock = cronHasRun,
             CronStoppedAt = cronHasRun ? cronLock!.CronStoppedAt : null,
+            CronRanUntil = cronHasRun ? FindWhenCronLastRan(cronLock!) : before?.CronRanUntil,
         };
         lastScanResult = result;
         return before is null || ShouldReport(result, before) ? result : null;
@@ -114,6 +115,9 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
     }
 
     public void Dispose() => cronLock?.Dispose();
+
+    private DateTimeOffset? FindWhenCronLastRan(CronLock held) =>
+        held.CronStoppedAt ?? (held.HasFoundCron ? clock.GetUtcNow() : null);
 
     private static bool ShouldReport(WatchedCrontabs now, WatchedCrontabs before)
     {

@@ -137,20 +137,83 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
     }
 
-    [Fact]
-    public void A_second_swap_catches_up_only_saved_lines_that_are_unchanged_and_not_paused()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(67)]
+    public void A_second_swap_catches_up_the_lines_as_they_are_now_unless_they_are_paused(int swapSeconds)
     {
-        var (paused, edited) = (Daily with { Name = "paused" }, Daily with { Name = "edited" });
-        var a = world.AddMachine("a", Daily, paused, edited, Daily with { Name = "removed" });
+        var (paused, later) = (Daily with { Name = "paused" }, Daily with { Name = "later" });
+        var (earlier, retried) = (Daily with { Name = "earlier" }, Daily with { Name = "retried" });
+        const string noon = "0 12 * * *";
+        var a = world.AddMachine(
+            "a",
+            Daily,
+            paused,
+            later,
+            earlier with
+            {
+                Schedule = noon,
+            },
+            retried,
+            Daily with
+            {
+                Name = "removed",
+            }
+        );
         world.Run(2);
         world.Ask(new JobCommand.Pause(paused.IdOn("a"), "audit"));
         a.Crash();
-        a.WriteCrontab(Daily, paused, edited with { Schedule = "0 12 * * *" });
-        StopCron(secondsUntilStart: 67);
+        a.WriteCrontab(Daily, paused, later with { Schedule = noon }, earlier, retried with { Attempts = 2 });
+        StopCron(swapSeconds);
         a.Start(cronHasRun: true);
         world.Run(5);
 
-        Assert.Equal(Daily.IdOn("a"), Assert.Single(world.Starts).Id.Execution.Job);
+        var caughtUp = new[] { Daily, earlier, retried }.Select(line => line.IdOn("a")).ToHashSet();
+        Assert.Equal(caughtUp, world.Starts.Select(start => start.Id.Execution.Job).ToHashSet());
+        Assert.Equal(caughtUp, world.Events.OfType<JobEvent.ExecutionEnded>().Select(end => end.Job).ToHashSet());
+        Assert.DoesNotContain(world.Events.OfType<JobEvent.DueTimesSkipped>(), skip => caughtUp.Contains(skip.Job));
+        world.CheckRecovery();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_second_swap_does_not_repeat_what_cron_has_just_run(bool isOnce)
+    {
+        var line = Minutely with { IsOnce = isOnce };
+        var a = world.AddMachine("a", line);
+        world.Run(2);
+        a.Crash();
+        world.Run(61);
+        a.CronRanUntil = world.CronStoppedAt = world.Now;
+        world.Run(2);
+        a.Start(cronHasRun: true);
+        world.Run(60);
+
+        Assert.Equal([120], world.GetStartedSeconds(line.IdOn("a")));
+        Assert.Contains(
+            SkipReasons.Concat(world.Events.OfType<JobEvent.ExecutionEnded>().Select(end => end.Reason)),
+            reason => reason.Contains("cron was in charge", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
+    public void A_once_line_forgets_a_swap_when_cron_has_run_again()
+    {
+        var line = Daily with { IsOnce = true };
+        StopCron(secondsUntilStart: 0.5);
+        var a = world.AddMachine("a", isOnline: false, line);
+        world.CronStoppedAt = null;
+        world.Run(0.25);
+        a.Crash();
+        world.Run(30);
+        a.SetOnline(true);
+        a.Start(cronHasRun: true);
+        world.Run(5);
+
+        Assert.NotNull(world.FindJob(line.IdOn("a")));
+        Assert.Empty(world.Starts);
+        Assert.Empty(SkipReasons);
     }
 
     [Fact]
@@ -173,9 +236,14 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
     }
 
-    [Fact]
-    public void A_once_line_does_not_repeat_what_another_node_ran_during_the_swap()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_once_line_does_not_repeat_what_another_node_ran_during_the_swap(bool hasTrash)
     {
+        if (!hasTrash)
+            world.SchedulerSettings = SimulatedScheduler.Settings with { DeletedJobRetention = TimeSpan.Zero };
+        world.FailOver();
         var line = Daily with { IsOnce = true };
         var b = world.AddMachine("b", line);
         StopCron(secondsUntilStart: 20);
@@ -187,11 +255,51 @@ public sealed class CronSwapSpec : IDisposable
         world.Run(5);
 
         Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
-        Assert.Empty(SkipReasons);
+        Assert.Equal(
+            hasTrash ? [] : ["misfire: another node may have run it during the swap from cron; the policy is skip"],
+            SkipReasons
+        );
     }
 
     [Fact]
-    public void A_once_line_that_is_edited_before_it_reaches_a_scheduler_starts_from_then()
+    public void A_deletion_by_a_clock_that_was_ahead_does_not_stop_a_once_line()
+    {
+        var line = Minutely with { IsOnce = true };
+        var start = world.Now;
+        world.Now = start.AddYears(1);
+        world.FailOver();
+        var b = world.AddMachine("b", line);
+        world.Run(15);
+        b.WriteCrontab();
+        world.Run(5);
+        Assert.Null(world.FindJob(line.IdOn("a")));
+        b.Crash();
+        world.Now = start;
+        world.FailOver();
+
+        Swap(10, line);
+        world.Run(55);
+
+        Assert.Equal([120], world.GetStartedSeconds(line.IdOn("a")));
+    }
+
+    [Fact]
+    public void A_once_line_keeps_its_catch_up_after_an_edit_that_keeps_its_schedule()
+    {
+        var line = Daily with { IsOnce = true };
+        StopCron(secondsUntilStart: 10);
+        var a = world.AddMachine("a", isOnline: false, line);
+        world.CronStoppedAt = null;
+        world.Run(20);
+        a.WriteCrontab(line with { Attempts = 2 });
+        a.SetOnline(true);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
+    }
+
+    [Fact]
+    public void A_once_line_that_is_rescheduled_before_it_reaches_a_scheduler_starts_from_then()
     {
         StopCron(secondsUntilStart: 10);
         var a = world.AddMachine("a", isOnline: false, Daily with { IsOnce = true });
@@ -207,10 +315,12 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Empty(SkipReasons);
     }
 
-    [Fact]
-    public void A_run_from_before_the_return_to_cron_does_not_keep_a_catch_up_alive()
+    [Theory]
+    [InlineData(OverlapPolicy.Allow, "boot")]
+    [InlineData(OverlapPolicy.Queue, "next boot")]
+    public void A_run_from_before_the_return_to_cron_does_not_keep_a_catch_up_alive(OverlapPolicy overlap, string boot)
     {
-        var line = new Line("slow", "0,1 10 * * *", "hang");
+        var line = new Line("slow", "0,1 10 * * *", "hang") { Overlap = overlap };
         world.Now = CrontabWorld.Origin.AddSeconds(-2);
         var a = world.AddMachine("a", line);
         world.Run(5);
@@ -221,11 +331,63 @@ public sealed class CronSwapSpec : IDisposable
         first.RunRound([scan with { CronStoppedAt = world.CronStoppedAt }], world.Now);
         Assert.Equal(2, first.UnfinishedRuns.Count());
         var later = world.Now.AddHours(1);
-        var second = new LocalPlanner(SimulatedScheduler.Settings, first.State, "boot", later, NoLogger.Instance);
+        var second = new LocalPlanner(SimulatedScheduler.Settings, first.State, boot, later, NoLogger.Instance);
 
         second.RunRound([scan], later);
 
         Assert.Equal(CrontabWorld.Origin, Assert.Single(second.UnfinishedRuns).Execution.Due);
+    }
+
+    [Theory]
+    [InlineData("slow", false, new[] { 0, 60 })]
+    [InlineData("hang", true, new[] { 0, 60 })]
+    [InlineData("hang", false, new[] { 0 })]
+    public void A_run_from_before_the_return_to_cron_blocks_a_catch_up_only_while_it_lasts(
+        string command,
+        bool reboots,
+        int[] started
+    )
+    {
+        var line = new Line("exclusive", "0,1 10 * * *", command) { Overlap = OverlapPolicy.Skip };
+        world.Now = CrontabWorld.Origin.AddSeconds(-2);
+        var a = world.AddMachine("a", line);
+        world.Run(5);
+        if (reboots)
+            a.LosePower();
+        else
+            a.Crash();
+        StopCron(secondsUntilStart: 67);
+        a.Start(cronHasRun: true);
+        world.Run(30);
+
+        Assert.Equal(started, world.GetStartedSeconds(line.IdOn("a")));
+        Assert.DoesNotContain(world.FindJob(line.IdOn("a"))!.Open, open => open.Attempts[0].Id.Node == "");
+    }
+
+    [Fact]
+    public void A_swap_by_a_clock_that_was_ahead_does_not_stop_a_once_line()
+    {
+        var line = Daily with { IsOnce = true };
+        var a = world.AddMachine("a", line);
+        a.CronRanUntil = world.Now.AddHours(2);
+        a.WriteCrontab(line);
+        world.Run(65);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
+    }
+
+    [Fact]
+    public void An_edit_does_not_repeat_what_the_node_itself_ran_after_cron_stopped()
+    {
+        var a = world.AddMachine("a", Daily);
+        world.Run(70);
+        a.Crash();
+        world.CronStoppedAt = CrontabWorld.Origin.AddSeconds(59);
+        a.WriteCrontab(Daily with { Command = "edited" });
+        a.Start(cronHasRun: true);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(Daily.IdOn("a")));
     }
 
     private Machine Swap(int seconds, params Line[] lines)
@@ -236,7 +398,7 @@ public sealed class CronSwapSpec : IDisposable
         return machine;
     }
 
-    private void StopCron(int secondsUntilStart)
+    private void StopCron(double secondsUntilStart)
     {
         var stop = CrontabWorld.Origin.AddSeconds(59);
         world.CronStoppedAt = stop;

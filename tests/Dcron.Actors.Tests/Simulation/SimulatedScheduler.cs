@@ -37,10 +37,11 @@ internal sealed class SimulatedScheduler
         DependencyGraph dependencies,
         DateTimeOffset now,
         FormatGate? formats = null,
-        StoreRollback? rollback = null
+        StoreRollback? rollback = null,
+        DcronSettings? settings = null
     )
     {
-        Partition = new(Settings, Log, options: new PartitionOptions(formats, Rollback: rollback));
+        Partition = new(settings ?? Settings, Log, options: new PartitionOptions(formats, Rollback: rollback));
         Term = term;
         this.journal = journal;
         this.calendars = calendars;

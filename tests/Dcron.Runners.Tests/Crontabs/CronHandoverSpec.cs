@@ -64,8 +64,28 @@ public sealed class CronHandoverSpec : IDisposable
         File.SetLastWriteTimeUtc(machine.PathOf("run/crond.pid"), stopped.UtcDateTime.AddSeconds(startedAfterSeconds));
         File.SetLastWriteTimeUtc(machine.Write(CronHandoverFiles.CronStopped, ""), stopped.UtcDateTime);
 
-        Assert.Equal(isReported ? stopped : null, machine.Start().CronStoppedAt);
+        machine.Clock.Advance(TimeSpan.FromSeconds(30));
+
+        var first = machine.Start();
+        Assert.Equal(isReported ? stopped : null, first.CronStoppedAt);
+        Assert.Equal(isReported ? stopped : machine.Clock.GetUtcNow(), first.CronRanUntil);
         Assert.Null(machine.Start().CronStoppedAt);
+    }
+
+    [Fact]
+    public void Keeps_reporting_until_when_cron_ran_but_does_not_take_a_reboot_for_cron()
+    {
+        Assert.True(machine.Start() is { HasCronDaemonRunSinceLastLock: true, CronRanUntil: null });
+        machine.Stop();
+        using (StartCron())
+            Assert.Null(machine.Start().CronRanUntil);
+        File.Delete(machine.PathOf("run/crond.pid"));
+
+        var ranUntil = machine.Scan()!.CronRanUntil;
+
+        Assert.Equal(machine.Clock.GetUtcNow(), ranUntil);
+        machine.Write("etc/cron.d/added", "@daily root added\n");
+        Assert.Equal(ranUntil, (machine.Scan() ?? machine.Scan())!.CronRanUntil);
     }
 
     [Fact]

@@ -21,6 +21,8 @@ internal sealed class DeletedJobs(TimeSpan retention)
     private readonly SortedSet<(DateTimeOffset At, JobId Name)> deletionsByTime = [];
     private int totalBytes;
 
+    public TimeSpan Retention => retention;
+
     /// <param name="before">The job before the event. Null if it did not exist.</param>
     public void Apply(JobState? before, JobEvent e)
     {

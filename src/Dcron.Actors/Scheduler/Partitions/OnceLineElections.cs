@@ -5,6 +5,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// declare their lines again.</summary>
 internal sealed class OnceLineElections(Partition partition, CrontabTable table, CrontabReconciler reconciler)
 {
+    private const string ForgottenDeletionCause = "another node may have run it during the swap from cron";
+
     private readonly Dictionary<JobId, Election> lastElections = [];
     private readonly HashSet<JobId> outdatedLines = [];
 
@@ -122,13 +124,16 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(followsSwap ? deletedAt ?? DateTimeOffset.MinValue : round.Now)
+            .Append(followsSwap ? Instants.Earlier(deletedAt ?? DateTimeOffset.MinValue, round.Now) : round.Now)
             .Max();
         var pauses = declared.Select(one => reconciler.GetOwnPause(round, one.Node, one.Line));
         round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
         if (followsSwap)
             round.ApplyRuleToJob(onceLine.Name, decision =>
             {
+                // A trash that is disabled, or nearly so, has forgotten such a deletion.
+                if (deletedAt is null && partition.DeletedJobs.Retention is var kept && round.Now - since > kept)
+                    LocalJobs.SkipOverdueDueTimes(decision, ForgottenDeletionCause, through: round.Now - kept);
                 CronSwaps.CatchUp(decision, since);
                 LocalJobs.SkipOverdueDueTimes(decision, Planning.SchedulerUnavailableCause);
             });

@@ -233,6 +233,10 @@ internal sealed class PartitionRound
     public void ApplyRuleToJob(JobId id, Action<Decision> rule) =>
         DecideAndCommit(id, before => ApplyRuleAndPlan(before, rule));
 
+    /// <summary>The caller must plan the job later in the same round.</summary>
+    public void ApplyRuleWithoutPlanning(JobId id, Action<Decision> rule) =>
+        DecideAndCommit(id, before => ApplyRule(before, rule));
+
     public void ApplyRuleToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
     {
         if (partition.Jobs.Find(attempt.Execution.Job) is null)
@@ -242,10 +246,16 @@ internal sealed class PartitionRound
 
     public Decision ApplyRuleAndPlan(JobState? before, Action<Decision> rule)
     {
-        var decision = new Decision(before, Context);
-        rule(decision);
+        var decision = ApplyRule(before, rule);
         // Due times that were blocked by an open attempt or an unconfirmed revocation may be plannable now.
         Planning.PlanDueTimes(decision);
+        return decision;
+    }
+
+    private Decision ApplyRule(JobState? before, Action<Decision> rule)
+    {
+        var decision = new Decision(before, Context);
+        rule(decision);
         return decision;
     }
 

@@ -1,5 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -34,6 +35,9 @@ internal sealed class CrontabWorld : IDisposable
 
     /// <summary>Takes effect with the next scheduler.</summary>
     public DependencyGraph Dependencies { get; } = new();
+
+    /// <summary>Takes effect with the next scheduler.</summary>
+    public DcronSettings SchedulerSettings { get; set; } = SimulatedScheduler.Settings;
 
     public Dictionary<JobId, string> CommandOverrides { get; } = [];
 
@@ -195,5 +199,5 @@ internal sealed class CrontabWorld : IDisposable
     }
 
     private SimulatedScheduler NewScheduler(long term) =>
-        new(term, journal, calendars, pauses, Dependencies, Now, Formats, rollback);
+        new(term, journal, calendars, pauses, Dependencies, Now, Formats, rollback, SchedulerSettings);
 }

@@ -44,6 +44,9 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool WatchesCrontabs { get; set; } = true;
 
+    /// <summary>Takes effect with the next scan.</summary>
+    public DateTimeOffset? CronRanUntil { get; set; }
+
     public bool IsUp => process is not null;
 
     public bool IsOnline { get; private set; } = true;
@@ -234,6 +237,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         var scan = new WatchedCrontabs([.. Lines.Select(line => line.ToWatchedLine(name))], [])
         {
             CronStoppedAt = world.CronStoppedAt,
+            CronRanUntil = CronRanUntil,
             RebootJobsToStart =
             [
                 .. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name)),
