@@ -7,11 +7,8 @@ namespace Dcron.Core.Rules;
 /// crontabs.</summary>
 public static class CronSwaps
 {
-    // A longer gap is an outage, which a line does not catch up on.
-    private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
-
-    // A new executor reports the results of earlier runs just after it becomes available.
-    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(5);
+    /// <summary>A longer gap is an outage, which a line does not catch up on.</summary>
+    public static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
 
     /// <summary>Opens a catch-up for each unplanned due time up to now. An ordinary run would become a misfire if the
     /// node or its executor starts slowly.</summary>
@@ -38,13 +35,6 @@ public static class CronSwaps
     /// as the node is back. Only recent ones count, so that a clock that is set back does not stop the line.</summary>
     public static bool MayHaveRunUnderCron(ExecutionId id, DateTimeOffset? cronRanUntil) =>
         string.IsNullOrEmpty(id.Suffix) && id.Due <= cronRanUntil && cronRanUntil - id.Due < MaxDuration;
-
-    /// <summary>Whether a catch-up's overlap policy must wait for the executor to tell whether a run from before the
-    /// return to cron has ended.</summary>
-    internal static bool AwaitsExecutor(Decision decision, OpenExecution open) =>
-        open.Trigger == Trigger.CatchUp
-        && decision.Job.Definition.Crontab is not null
-        && decision.Context.Nodes.All(node => (decision.Now - node.AvailableSince)?.Duration() < ReportTime);
 
     /// <summary>Skips the catch-ups of a node that stopped before its executor was ready, if it has rebooted or was
     /// down for long. They would otherwise start however late.</summary>

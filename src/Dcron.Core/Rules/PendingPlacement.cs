@@ -179,11 +179,9 @@ public static class PendingPlacement
     {
         if (attempt.Id.Number > 1 || open.Attempts.HasBegun || attempt.StartAt > decision.Now)
             return;
-        if (CronSwaps.AwaitsExecutor(decision, open))
-            return;
         switch (decision.Job.Definition.Overlap)
         {
-            case OverlapPolicy.Skip:
+            case OverlapPolicy.Skip when !OverlapRules.AwaitsResultAfterOutage(decision.Job, decision.Context):
                 Skip(decision, attempt.Id, $"overlap: {before.Id} was still open");
                 break;
             case OverlapPolicy.Replace:

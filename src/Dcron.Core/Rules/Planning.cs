@@ -116,6 +116,8 @@ public static class Planning
             return false;
         if (OverlapRules.GetMoveDeadline(job, decision.Context, due) > decision.Now)
             return false;
+        if (due <= decision.Now && OverlapRules.AwaitsResultAfterOutage(job, decision.Context))
+            return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
             return SkipDueTime(decision, due, cooldown, unintended: false);
         if (due <= decision.Now && OverlapRules.GetOverlapSkipReason(job) is { } overlap)

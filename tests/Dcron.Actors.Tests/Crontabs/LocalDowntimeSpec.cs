@@ -106,6 +106,34 @@ public sealed class LocalDowntimeSpec : IDisposable
         Assert.Equal(Assert.Single(world.Starts).Id.Execution, Assert.Single(world.FindJob(Tick.IdOn("a"))!.Open).Id);
     }
 
+    [Theory]
+    [InlineData(false, "slow", new[] { 60, 120 })]
+    [InlineData(true, "slow", new[] { 60, 120 })]
+    [InlineData(false, "hang", new[] { 60 })]
+    [InlineData(true, "hang", new[] { 60 })]
+    public void Only_a_run_that_outlasts_a_restart_makes_the_next_due_time_overlap(
+        bool isOnce,
+        string command,
+        int[] started
+    )
+    {
+        var line = new Line("exclusive", "1,2 10 * * *", command) { IsOnce = isOnce, Overlap = OverlapPolicy.Skip };
+        var a = world.AddMachine("a", line);
+        world.Run(75);
+        a.Crash();
+        // The scheduler is on the same machine, so it decides nothing meanwhile.
+        world.Now += TimeSpan.FromSeconds(51);
+        world.FailOver();
+        a.Start();
+        world.Run(8);
+
+        Assert.Equal(started, world.GetStartedSeconds(line.IdOn("a")));
+        Assert.Equal(
+            started.Length == 1,
+            SkipReasons.Any(reason => reason.StartsWith("overlap:", StringComparison.Ordinal))
+        );
+    }
+
     [Fact]
     public void A_reboot_line_waits_indefinitely_for_the_executor()
     {

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -53,6 +54,48 @@ public sealed class OverlapSpec
             story.At(t).Plan().At(t + 15).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
 
         Assert.Equal(3, story.Planned.Select(p => p.Attempts[0].Node).Distinct().Count());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_due_time_of_an_outage_runs_if_the_open_execution_ended_meanwhile(int cooldownSeconds)
+    {
+        var story = RestartSchedulerDuringRun(cooldownSeconds);
+
+        story.Nodes = [Story.Node("a", 2) with { AvailableSince = Story.Noon.AddSeconds(128) }];
+        story.At(128).Plan();
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(90));
+        story.At(129).FinishWith(story.FirstAttempt(60), result);
+
+        Assert.Equal([120.0], story.Plan().OpenDueTimes);
+        Assert.Empty(story.Skips);
+    }
+
+    [Theory]
+    [InlineData(true, 133)]
+    [InlineData(false, 135)]
+    public void A_due_time_of_an_outage_waits_only_briefly_for_that_result(bool nodeReturns, int skippedAt)
+    {
+        var story = RestartSchedulerDuringRun(cooldownSeconds: 0);
+        if (nodeReturns)
+            story.Nodes = [Story.Node("a", 2) with { AvailableSince = Story.Noon.AddSeconds(128) }];
+
+        Assert.Empty(story.At(skippedAt - 1).Plan().Skips);
+        Assert.StartsWith("overlap:", Assert.Single(story.At(skippedAt).Plan().Skips).Reason);
+    }
+
+    private static Story RestartSchedulerDuringRun(int cooldownSeconds)
+    {
+        var job = Story.Definition("@every 60s") with
+        {
+            Overlap = OverlapPolicy.Skip,
+            Cooldown = TimeSpan.FromSeconds(cooldownSeconds),
+        };
+        var story = Story.Create(job).At(60).Plan();
+        story.Nodes = [];
+        story.ActiveSince = Story.Noon.AddSeconds(125);
+        return story.At(125).Plan();
     }
 
     [Fact]
