@@ -16,6 +16,7 @@ internal sealed class LocalPlanner
     private readonly Dictionary<JobId, DateTimeOffset> lastResultTimeByJob = [];
     private readonly string bootId;
     private readonly string savedBootId;
+    private readonly DateTimeOffset? savedAt;
 
     // Lines that the scheduler does not know yet. The scheduler's orders must not clear the pauses that these lines
     // inherited in a rename, or regained when they were put back.
@@ -53,6 +54,7 @@ internal sealed class LocalPlanner
         };
         bootId = boot;
         savedBootId = saved?.Boot ?? boot;
+        savedAt = saved?.Cursor;
         DuplicateLines = saved?.Duplicates ?? [];
         onceLines = saved?.OnceLines ?? [];
         acceptedManualRuns = [.. saved?.ManualRuns ?? []];
@@ -254,8 +256,7 @@ internal sealed class LocalPlanner
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
 
-        void HandleDowntime(Decision decision) =>
-            HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince);
+        void HandleDowntime(Decision decision) => HandleMissedDueTimes(decision, scan, inChargeSince);
 
         DeclaredLine ToOnceLine(JobDefinition job)
         {
@@ -287,12 +288,15 @@ internal sealed class LocalPlanner
             .ToDictionary(pair => pair.Key, pair => before[pair.Value].Pause!);
     }
 
-    private void HandleMissedDueTimes(Decision decision, bool cronHasRun, DateTimeOffset inChargeSince)
+    private void HandleMissedDueTimes(Decision decision, WatchedCrontabs scan, DateTimeOffset inChargeSince)
     {
         if (savedBootId != LocalState.OutdatedBootId)
             CronSwaps.SkipExpiredCatchUps(decision, hasRebooted: savedBootId != bootId, NodeWasDownReason);
-        if (cronHasRun)
-            LocalJobs.SkipOverdueDueTimes(decision, "cron was in charge of this line", inChargeSince);
+        // A reboot also removes the lock file, so after one only a trace of cron counts.
+        var hasTrace = scan.CronStoppedAt is not null || scan.CronRanUntil > savedAt;
+        var cronHasRun = scan.HasCronDaemonRunSinceLastLock && (savedBootId == bootId || hasTrace);
+        if (cronHasRun && decision.State is { } job && scan.IsReadByCron(job.Definition))
+            LocalJobs.SkipOverdueDueTimes(decision, StoredReason.CronWasInCharge, inChargeSince);
         else if (savedBootId == LocalState.OutdatedBootId)
             LocalJobs.SkipUnrecordedDueTimes(decision);
         else if (savedBootId != bootId)

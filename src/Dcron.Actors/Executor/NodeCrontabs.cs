@@ -85,8 +85,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         var duplicate = attempt.Trigger == Trigger.Manual ? null : DuplicateLines.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest)
             whySkipped = StoredReason.FormatDeclined(node);
-        else if (!line.Job.IsLocal && CronSwaps.MayHaveRunUnderCron(attempt.Id.Execution, LatestScan?.CronRanUntil))
-            whySkipped = StoredReason.FormatDeclinedAsInactive(node, "cron was in charge of it at the due time");
+        else if (!line.Job.IsLocal && MayHaveRunUnderCron(line, attempt))
+            whySkipped = StoredReason.DeclinedAfterCron;
         else if (duplicate is not null)
             whySkipped = StoredReason.FormatDuplicate(duplicate.Of);
         else if (FindRunUnderEarlierName(attempt) is { } earlier)
@@ -95,6 +95,11 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
             whySkipped = "";
         return whySkipped.Length == 0 ? line : null;
     }
+
+    private bool MayHaveRunUnderCron(WatchedLine line, ArmedAttempt attempt) =>
+        LatestScan is { } scan
+        && scan.IsReadByCron(line.Job)
+        && CronSwaps.MayHaveRunUnderCron(attempt.Id.Execution, scan.CronRanUntil);
 
     // The overlap policy knows only the attempts of one job, and a renamed line is another job.
     private ExecutionId? FindRunUnderEarlierName(ArmedAttempt attempt) =>

@@ -37,9 +37,14 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
     /// <summary>When that daemon stopped, if known. Nobody has started the due times after it.</summary>
     public DateTimeOffset? CronStoppedAt { get; init; }
 
-    /// <summary>The latest time at which cron may have started a line. Null if this process has found no trace of cron,
-    /// as after a reboot. Unlike <see cref="CronStoppedAt"/>, every later scan repeats it.</summary>
+    /// <summary>The latest time at which cron may have started a line. Null if the node has found no trace of cron.
+    /// Unlike <see cref="CronStoppedAt"/>, later scans and processes repeat it.</summary>
     public DateTimeOffset? CronRanUntil { get; init; }
+
+    /// <summary>The watched files that no cron daemon reads.</summary>
+    public ImmutableHashSet<string> FilesUnknownToCron { get; init; } = [];
+
+    public bool IsReadByCron(JobDefinition line) => !FilesUnknownToCron.Contains(line.Crontab!.File);
 }
 
 /// <summary>One line of a watched crontab.</summary>

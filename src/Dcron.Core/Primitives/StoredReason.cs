@@ -7,6 +7,9 @@ public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
     internal const string UnmetConditionSuffix = " (condition not met)";
+    public const string CronWasInCharge = "cron was in charge of this line, and may have run it";
+    public const string DeclinedAfterCron = DeclinedPrefix + CronWasInCharge;
+
     internal const string RolledBack =
         "the store was rolled back to an earlier state; this may have run before the rollback";
     internal const string NodeShutdownSuffix = " was stopped while it ran";
@@ -63,7 +66,7 @@ public static class StoredReason
     {
         if (reason.Contains(RolledBack, StringComparison.Ordinal))
             return MissReason.MayHaveRun;
-        if (IsUnrecorded(reason))
+        if (IsUnrecorded(reason) || reason.Contains(CronWasInCharge, StringComparison.Ordinal))
             return MissReason.NoRecord;
         if (reason.Contains(", and no more may", StringComparison.Ordinal))
             return MissReason.QueueFull;

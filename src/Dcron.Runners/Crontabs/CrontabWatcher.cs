@@ -63,11 +63,13 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
             return null;
         hasChanged |= TryQueueRebootFiles(listErrors.Keys);
         var booted = TakeDueRebootFiles(listErrors.Keys);
-        if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null)
+        var cronHasRun = cronLock?.ReadAndResetCronHasRun() == true;
+        if (cronHasRun && FindWhenCronLastRan(cronLock!) is { } ranUntil)
+            state.CronRanUntil = ranUntil;
+        if (hasChanged || cronHasRun || booted.Count > 0 || StateFile.SaveProblem is not null)
             SaveState();
 
         var problems = CollectProblems(listErrors.Values);
-        var cronHasRun = cronLock?.ReadAndResetCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems))
             return null;
         lastProblems = problems;
@@ -76,7 +78,6 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         {
             HasCronDaemonRunSinceLastLock = cronHasRun,
             CronStoppedAt = cronHasRun ? cronLock!.CronStoppedAt : null,
-            CronRanUntil = cronHasRun ? FindWhenCronLastRan(cronLock!) : before?.CronRanUntil,
         };
         lastScanResult = result;
         return before is null || ShouldReport(result, before) ? result : null;
@@ -359,6 +360,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
             InactiveLines = [.. stopped.Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
             LogHints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
             MisnamedFiles = [.. misnamedFiles.Take(MaxProblems)],
+            CronRanUntil = state.CronRanUntil,
+            FilesUnknownToCron = [.. files.Keys.Where(path => !files[path].IsReadByCronDaemon)],
             RebootJobsToStart = [.. atBoot.Select(line => line.Job.Name)],
         };
     }

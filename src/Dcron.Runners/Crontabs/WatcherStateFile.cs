@@ -14,6 +14,9 @@ internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary
 
     /// <summary>False in the file of an earlier release. See <see cref="MachineTimeZone.KeepsRuntimeZone"/>.</summary>
     public bool FollowsMachineZone { get; set; }
+
+    /// <inheritdoc cref="WatchedCrontabs.CronRanUntil"/>
+    public DateTimeOffset? CronRanUntil { get; set; }
 }
 
 /// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and

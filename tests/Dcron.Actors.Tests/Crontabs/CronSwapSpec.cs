@@ -193,7 +193,9 @@ public sealed class CronSwapSpec : IDisposable
         Assert.Equal([120], world.GetStartedSeconds(line.IdOn("a")));
         Assert.Contains(
             SkipReasons.Concat(world.Events.OfType<JobEvent.ExecutionEnded>().Select(end => end.Reason)),
-            reason => reason.Contains("cron was in charge", StringComparison.Ordinal)
+            reason =>
+                reason.Contains("cron was in charge", StringComparison.Ordinal)
+                && StoredReason.Classify(reason) == MissReason.NoRecord
         );
     }
 
@@ -250,15 +252,13 @@ public sealed class CronSwapSpec : IDisposable
         b.WriteCrontab();
         world.Run(20);
         Assert.Null(world.FindJob(line.IdOn("a")));
+        world.FailOver();
 
         world.AddMachine("a", line);
         world.Run(5);
 
         Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
-        Assert.Equal(
-            hasTrash ? [] : ["misfire: another node may have run it during the swap from cron; the policy is skip"],
-            SkipReasons
-        );
+        Assert.Empty(SkipReasons);
     }
 
     [Fact]
@@ -388,6 +388,51 @@ public sealed class CronSwapSpec : IDisposable
         world.Run(5);
 
         Assert.Equal([60], world.GetStartedSeconds(Daily.IdOn("a")));
+    }
+
+    [Fact]
+    public void A_once_line_catches_up_although_the_trash_is_disabled()
+    {
+        world.SchedulerSettings = SimulatedScheduler.Settings with { DeletedJobRetention = TimeSpan.Zero };
+        world.FailOver();
+        var line = Daily with { IsOnce = true };
+        Swap(10, line);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_line_that_cron_does_not_read_catches_up_as_after_any_restart(bool isOnce)
+    {
+        var line = Daily with { IsOnce = isOnce };
+        var a = world.AddMachine("a", line);
+        a.IsCrontabReadByCron = false;
+        world.Run(2);
+        a.Crash();
+        world.Run(61);
+        a.CronRanUntil = world.CronStoppedAt = world.Now;
+        world.Run(2);
+        a.Start(cronHasRun: true);
+        world.Run(5);
+
+        Assert.Equal([60], world.GetStartedSeconds(line.IdOn("a")));
+    }
+
+    [Fact]
+    public void A_reboot_is_not_blamed_on_a_cron_that_stopped_earlier()
+    {
+        var a = world.AddMachine("a", Daily);
+        a.CronRanUntil = world.Now.AddDays(-1);
+        world.Run(2);
+        a.LosePower();
+        world.Run(65);
+        a.Start(cronHasRun: true);
+        world.Run(5);
+
+        Assert.Equal(["misfire: its node was not running; the policy is skip"], SkipReasons);
     }
 
     private Machine Swap(int seconds, params Line[] lines)

@@ -40,6 +40,20 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
+    public void A_disabled_trash_restores_nothing_but_knows_recent_deletion_times()
+    {
+        var (disabled, name, later) = (new DeletedJobs(TimeSpan.Zero), JobId.Parse("a"), Noon.AddMinutes(2));
+        disabled.Add(Job("a", 0));
+        disabled.Add(Job("b", 1));
+
+        Assert.Null(disabled.Find(name, later));
+        Assert.Empty(disabled.ListAfter(null, 10, later).Jobs);
+        Assert.Equal(Noon, disabled.FindDeletionTime(name));
+        Assert.Equal(2, disabled.Snapshot(later).Length);
+        Assert.Empty(disabled.Snapshot(Noon.AddMinutes(5)));
+    }
+
+    [Fact]
     public void Evicts_the_oldest_jobs_above_the_size_limit()
     {
         const int size = DeletedJobs.MaxTotalBytes / 10;

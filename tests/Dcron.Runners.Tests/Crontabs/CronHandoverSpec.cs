@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Dcron.Core.Work;
 using Dcron.Runners.Crontabs;
 
 namespace Dcron.Runners.Tests.Crontabs;
@@ -86,6 +87,14 @@ public sealed class CronHandoverSpec : IDisposable
         Assert.Equal(machine.Clock.GetUtcNow(), ranUntil);
         machine.Write("etc/cron.d/added", "@daily root added\n");
         Assert.Equal(ranUntil, (machine.Scan() ?? machine.Scan())!.CronRanUntil);
+        var restarted = machine.Start();
+        Assert.Equal(ranUntil, restarted.CronRanUntil);
+        Assert.Equal(
+            ["app"],
+            restarted
+                .Lines.Where(line => !restarted.IsReadByCron(line.Job))
+                .Select(line => ((ShellWork)line.Job.Work).Command)
+        );
     }
 
     [Fact]

@@ -21,7 +21,8 @@ internal sealed class DeletedJobs(TimeSpan retention)
     private readonly SortedSet<(DateTimeOffset At, JobId Name)> deletionsByTime = [];
     private int totalBytes;
 
-    public TimeSpan Retention => retention;
+    // The catch-up after a swap from cron needs recent deletion times, even if nothing can be restored.
+    private TimeSpan StoragePeriod => retention > CronSwaps.MaxDuration ? retention : CronSwaps.MaxDuration;
 
     /// <param name="before">The job before the event. Null if it did not exist.</param>
     public void Apply(JobState? before, JobEvent e)
@@ -53,7 +54,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
             || entries.Skip(1).Sum(one => one.EstimatedBytes) > MaxEarlierDeletionBytesPerName
         )
             Remove((entries[1].DeletedAt, job.Name));
-        while (job.DeletedAt - deletionsByTime.Min.At > retention)
+        while (job.DeletedAt - deletionsByTime.Min.At > StoragePeriod)
             Remove(deletionsByTime.Min);
         if (totalBytes > MaxTotalBytes)
             EvictToSizeLimit();
@@ -61,6 +62,9 @@ internal sealed class DeletedJobs(TimeSpan retention)
 
     public DeletedJob? Find(JobId job, DateTimeOffset now) =>
         deletionsByName.TryGetValue(job, out var entries) ? CombineUnexpiredDeletions(entries, now) : null;
+
+    /// <summary>The time of the name's latest deletion, whether or not that job can still be restored.</summary>
+    public DateTimeOffset? FindDeletionTime(JobId job) => deletionsByName.GetValueOrDefault(job)?[0].DeletedAt;
 
     /// <summary>Returns a page sorted by name, with only the last definition of each job.</summary>
     public (ImmutableArray<DeletedJob> Jobs, bool More) ListAfter(JobId? after, int limit, DateTimeOffset now)
@@ -86,7 +90,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
     /// <summary>One entry per deletion, oldest first, so that a release that keeps one per name ends up with the
     /// latest.</summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
-        [.. OldestFirst.Where(job => !IsExpired(job, now))];
+        [.. OldestFirst.Where(job => now - job.DeletedAt <= StoragePeriod)];
 
     private IEnumerable<DeletedJob> OldestFirst =>
         deletionsByTime.Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At));

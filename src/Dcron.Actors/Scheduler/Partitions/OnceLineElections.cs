@@ -5,8 +5,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// declare their lines again.</summary>
 internal sealed class OnceLineElections(Partition partition, CrontabTable table, CrontabReconciler reconciler)
 {
-    private const string ForgottenDeletionCause = "another node may have run it during the swap from cron";
-
     private readonly Dictionary<JobId, Election> lastElections = [];
     private readonly HashSet<JobId> outdatedLines = [];
 
@@ -120,7 +118,7 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
             .ToList();
         var followsSwap = declared.TrueForAll(one => one.Line.IsSinceCronStopped && one.Line.Since <= round.Now);
         // Another node may have run the line until its job was deleted.
-        var deletedAt = partition.DeletedJobs.Find(onceLine.Name, round.Now)?.DeletedAt;
+        var deletedAt = partition.DeletedJobs.FindDeletionTime(onceLine.Name);
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
@@ -131,9 +129,6 @@ internal sealed class OnceLineElections(Partition partition, CrontabTable table,
         if (followsSwap)
             round.ApplyRuleToJob(onceLine.Name, decision =>
             {
-                // A trash that is disabled, or nearly so, has forgotten such a deletion.
-                if (deletedAt is null && partition.DeletedJobs.Retention is var kept && round.Now - since > kept)
-                    LocalJobs.SkipOverdueDueTimes(decision, ForgottenDeletionCause, through: round.Now - kept);
                 CronSwaps.CatchUp(decision, since);
                 LocalJobs.SkipOverdueDueTimes(decision, Planning.SchedulerUnavailableCause);
             });

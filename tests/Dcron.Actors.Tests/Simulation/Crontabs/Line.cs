@@ -10,6 +10,8 @@ namespace Dcron.Actors.Tests.Simulation.Crontabs;
 /// <c>slow</c> takes 25 s, and any other 700 ms.</summary>
 internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", string Command = "work")
 {
+    public const string File = "/etc/cron.d/app";
+
     public bool IsOnce { get; init; }
 
     public int Attempts { get; init; } = 1;
@@ -25,7 +27,7 @@ internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", stri
         var digest = $"{StableHash.Compute(ToString())}";
         var source = new CrontabSource
         {
-            File = "/etc/cron.d/app",
+            File = File,
             Line = 1,
             Key = Name,
             Digest = digest,

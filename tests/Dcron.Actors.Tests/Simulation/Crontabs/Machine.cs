@@ -47,6 +47,8 @@ internal sealed class Machine(string name, CrontabWorld world)
     /// <summary>Takes effect with the next scan.</summary>
     public DateTimeOffset? CronRanUntil { get; set; }
 
+    public bool IsCrontabReadByCron { get; set; } = true;
+
     public bool IsUp => process is not null;
 
     public bool IsOnline { get; private set; } = true;
@@ -238,6 +240,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         {
             CronStoppedAt = world.CronStoppedAt,
             CronRanUntil = CronRanUntil,
+            FilesUnknownToCron = IsCrontabReadByCron ? [] : [Line.File],
             RebootJobsToStart =
             [
                 .. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name)),
