@@ -66,7 +66,10 @@ public static class StoredReason
     {
         if (reason.Contains(RolledBack, StringComparison.Ordinal))
             return MissReason.MayHaveRun;
-        if (IsUnrecorded(reason) || reason.Contains(CronWasInCharge, StringComparison.Ordinal))
+        if (
+            IsUnrecorded(reason)
+            || (reason.Contains(CronWasInCharge, StringComparison.Ordinal) && !IsDependencySkip(reason))
+        )
             return MissReason.NoRecord;
         if (reason.Contains(", and no more may", StringComparison.Ordinal))
             return MissReason.QueueFull;

@@ -30,6 +30,58 @@ public static class Misfires
         Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
     }
 
+    /// <summary>Applies the policy to executions that were planned ahead, lost their node when it shut down, and then
+    /// became misfires while no scheduler was active. They would otherwise start however late.</summary>
+    internal static void SkipExecutionsMissedInOutage(Decision decision)
+    {
+        var job = decision.Job;
+        var definition = job.Definition;
+        var outageEnd = Instants.Earlier(decision.Context.SchedulerActiveSince, decision.Now);
+        var missed =
+            from open in job.Open
+            where open is { Trigger: Trigger.Schedule, Attempts: { PlacedCount: 0, HasBegun: false } }
+            where open.Attempts.All(attempt => IsMissed(attempt.StartAt))
+            where !MayWaitOnPurpose(job, decision.Context) && !IsCaughtUp(open.Due)
+            from attempt in open.Attempts.Unplaced
+            select attempt.Id;
+        foreach (var id in missed)
+            PendingPlacement.Skip(
+                decision,
+                id,
+                FormatSkipReason(definition.Misfire, Planning.SchedulerUnavailableCause)
+            );
+
+        bool IsMissed(DateTimeOffset start) => outageEnd - start > MisfirePolicy.MisfireThreshold;
+
+        bool IsCaughtUp(DateTimeOffset due)
+        {
+            var (after, last) = (Planning.SecondBefore(due), GetMisfireCutoff(outageEnd));
+            return GetCatchUpDueTimes(definition, after, last, outageEnd, at =>
+                    IsMissed(definition.GetPlannedStart(at))
+                )
+                .Contains(due);
+        }
+    }
+
+    // A wait for a node, a slot or an earlier run has its own limit, and outlasts an outage.
+    private static bool MayWaitOnPurpose(JobState job, PlanningContext context)
+    {
+        var definition = job.Definition;
+        if (definition.Target.Independent || definition.Target.Wait > TimeSpan.Zero)
+            return true;
+        if (context.Slots.HasConcurrencyLimit(definition))
+            return true;
+        if (definition is { Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
+            return false;
+        var firstDue = job.Open.Min(open => open.Due);
+        return job.Open.Any(open => open.Attempts.HasBegun)
+            || PendingPlacement.GetUnblockedTime(definition, job.Last, asked: null, firstDue) is not null;
+    }
+
+    /// <summary>Whether a due time would be skipped as a misfire if it waited for the next planning pass.</summary>
+    internal static bool IsAboutToBeSkipped(JobDefinition job, DateTimeOffset due, DateTimeOffset now) =>
+        job.Misfire.Policy == CatchUp.Skip && IsMisfire(job.GetPlannedStart(due), now.AddSeconds(2));
+
     private static bool TryApplyPolicyThrough(
         Decision decision,
         DateTimeOffset last,

@@ -43,7 +43,8 @@ public static class PendingPlacement
         if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
         var affected = FindAffectedNodes(decision);
-        if (affected is null)
+        Misfires.SkipExecutionsMissedInOutage(decision);
+        if (affected is null && decision.State is not null)
             AbsentNodes.EndExpiredWaits(decision);
         if (decision.State is not { } seen)
             return;

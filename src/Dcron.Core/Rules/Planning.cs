@@ -116,7 +116,11 @@ public static class Planning
             return false;
         if (OverlapRules.GetMoveDeadline(job, decision.Context, due) > decision.Now)
             return false;
-        if (due <= decision.Now && OverlapRules.AwaitsResultAfterOutage(job, decision.Context))
+        if (
+            due <= decision.Now
+            && OverlapRules.AwaitsResultAfterOutage(job, decision.Context)
+            && !Misfires.IsAboutToBeSkipped(job.Definition, due, decision.Now)
+        )
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
             return SkipDueTime(decision, due, cooldown, unintended: false);

@@ -190,6 +190,12 @@ public sealed class StoredReasonSpec
         false
     )]
     [InlineData("node a has no record of this due time; it may have run", MissReason.NoRecord, false)]
+    [InlineData("declined: cron was in charge of this line, and may have run it", MissReason.NoRecord, false)]
+    [InlineData(
+        "after: 'a' was skipped (declined: cron was in charge of this line, and may have run it), so 'b' did not run",
+        MissReason.Upstream,
+        false
+    )]
     [InlineData("overlap: 100 executions of the job are open, and no more may wait", MissReason.QueueFull, false)]
     [InlineData("a reason of a later release", MissReason.Unclassified, false)]
     public void Only_intentional_skips_raise_no_alert(string reason, MissReason expected, bool isIntended)

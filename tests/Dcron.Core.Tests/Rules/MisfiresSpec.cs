@@ -1,5 +1,6 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
@@ -221,5 +222,72 @@ public sealed class MisfiresSpec
             Evaluations++;
             return counted.GetNextDueTime(after);
         }
+    }
+
+    // The only node shuts down just before the due time at 300 s, and its scheduler returns with it.
+    [Theory]
+    [InlineData(CatchUp.Skip, OverlapPolicy.Allow, 350, new[] { 300.0 })]
+    [InlineData(CatchUp.Skip, OverlapPolicy.Allow, 370, new double[0])]
+    [InlineData(CatchUp.Skip, OverlapPolicy.Skip, 370, new double[0])]
+    [InlineData(CatchUp.Skip, OverlapPolicy.Queue, 370, new double[0])]
+    [InlineData(CatchUp.Latest, OverlapPolicy.Allow, 370, new[] { 300.0 })]
+    [InlineData(CatchUp.Latest, OverlapPolicy.Allow, 610, new[] { 300.0, 600 })]
+    [InlineData(CatchUp.Latest, OverlapPolicy.Skip, 700, new[] { 600.0 })]
+    [InlineData(CatchUp.All, OverlapPolicy.Allow, 700, new[] { 300.0, 600 })]
+    [InlineData(CatchUp.All, OverlapPolicy.Allow, 1000, new[] { 600.0, 900 })]
+    public void A_due_time_that_was_planned_before_a_shutdown_follows_the_policy(
+        CatchUp policy,
+        OverlapPolicy overlap,
+        int restartAt,
+        double[] started
+    )
+    {
+        foreach (var nodes in new int?[] { 1, null })
+        {
+            var story = Story.Create(
+                Story.Definition("*/5 * * * *") with
+                {
+                    Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(10)),
+                    Overlap = overlap,
+                    Target = Target.AnyOneNode with { Nodes = nodes },
+                }
+            );
+            story.At(290).Plan().DrainNode("a");
+            story.DisarmAll();
+
+            RestartAt(story, restartAt);
+
+            Assert.Equal(started, story.OpenDueTimes);
+            Assert.All(story.Job.Open, open => Assert.Equal(1, open.Attempts.PlacedCount));
+            Assert.All(story.EndedExecutions, end => Assert.StartsWith("misfire:", end.Reason));
+        }
+    }
+
+    [Fact]
+    public void A_run_that_was_queued_before_a_shutdown_keeps_its_turn()
+    {
+        var story = Story.Create(
+            Story.Definition("5,10 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+            }
+        );
+        story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
+        story.At(600).Plan().At(610).DrainNode("a");
+        story.DisarmAll();
+        story.At(615).Finish(story.FirstAttempt(300), Outcome.Succeeded);
+
+        RestartAt(story, 5000);
+
+        Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts()));
+    }
+
+    private static void RestartAt(Story story, int seconds)
+    {
+        story.ActiveSince = Story.Noon.AddSeconds(seconds);
+        story.At(seconds).Plan();
+        story.Nodes = [Story.Node("a", 2)];
+        story.Plan();
     }
 }

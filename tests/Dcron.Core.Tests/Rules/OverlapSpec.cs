@@ -85,6 +85,23 @@ public sealed class OverlapSpec
         Assert.StartsWith("overlap:", Assert.Single(story.At(skippedAt).Plan().Skips).Reason);
     }
 
+    [Fact]
+    public void The_wait_for_that_result_does_not_turn_an_overlap_into_a_misfire()
+    {
+        var job = Story.Definition("@every 120s") with
+        {
+            Overlap = OverlapPolicy.Skip,
+            Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+        };
+        var story = Story.Create(job).At(120).Plan();
+        story.Nodes = [];
+        story.ActiveSince = Story.Noon.AddSeconds(297);
+        for (var t = 297; t < 310; t++)
+            story.At(t).Plan();
+
+        Assert.StartsWith("overlap:", Assert.Single(story.Skips).Reason);
+    }
+
     private static Story RestartSchedulerDuringRun(int cooldownSeconds)
     {
         var job = Story.Definition("@every 60s") with
