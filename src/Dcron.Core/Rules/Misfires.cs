@@ -6,6 +6,8 @@ namespace Dcron.Core.Rules;
 /// <summary>Handles missed due times by the job's misfire policy, limited by its window and a maximum count.</summary>
 public static class Misfires
 {
+    private static readonly TimeSpan FirstPlanningPeriod = TimeSpan.FromSeconds(5);
+
     public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.MisfireThreshold;
 
     /// <summary>Plans or skips all misfires, so that the next due time is at most
@@ -34,14 +36,17 @@ public static class Misfires
     /// became misfires while no scheduler was active. They would otherwise start however late.</summary>
     internal static void SkipExecutionsMissedInOutage(Decision decision)
     {
+        // What loses its node later was not waiting because of the outage.
+        var outageEnd = decision.Context.SchedulerActiveSince;
+        if (decision.Now < outageEnd || decision.Now - outageEnd > FirstPlanningPeriod)
+            return;
         var job = decision.Job;
         var definition = job.Definition;
-        var outageEnd = Instants.Earlier(decision.Context.SchedulerActiveSince, decision.Now);
         var missed =
             from open in job.Open
             where open is { Trigger: Trigger.Schedule, Attempts: { PlacedCount: 0, HasBegun: false } }
-            where open.Attempts.All(attempt => IsMissed(attempt.StartAt))
-            where !MayWaitOnPurpose(job, decision.Context) && !IsCaughtUp(open.Due)
+            where open.Attempts.All(attempt => WasArmedAhead(attempt) && IsMissed(attempt.StartAt))
+            where !IsExemptFromPolicy(job, decision.Context) && !IsCaughtUp(open.Due)
             from attempt in open.Attempts.Unplaced
             select attempt.Id;
         foreach (var id in missed)
@@ -51,25 +56,33 @@ public static class Misfires
                 FormatSkipReason(definition.Misfire, Planning.SchedulerUnavailableCause)
             );
 
-        bool IsMissed(DateTimeOffset start) => outageEnd - start > MisfirePolicy.MisfireThreshold;
+        static bool WasArmedAhead(OpenAttempt attempt) =>
+            attempt.PlannedAt < attempt.StartAt && !PendingPlacement.HasPlaceholderNode(attempt.Id);
 
-        bool IsCaughtUp(DateTimeOffset due)
-        {
-            var (after, last) = (Planning.SecondBefore(due), GetMisfireCutoff(outageEnd));
-            return GetCatchUpDueTimes(definition, after, last, outageEnd, at =>
-                    IsMissed(definition.GetPlannedStart(at))
+        bool IsMissed(DateTimeOffset start) => IsMisfire(start, outageEnd);
+
+        // A later due time that has been skipped does not replace this one.
+        bool IsStillMissed(DateTimeOffset due) =>
+            IsMissed(definition.GetPlannedStart(due)) && (due > job.Cursor || job.Open.Any(open => open.Due == due));
+
+        bool IsCaughtUp(DateTimeOffset due) =>
+            GetCatchUpDueTimes(
+                    definition,
+                    Planning.SecondBefore(due),
+                    GetMisfireCutoff(outageEnd),
+                    outageEnd,
+                    IsStillMissed
                 )
                 .Contains(due);
-        }
     }
 
-    // A wait for a node, a slot or an earlier run has its own limit, and outlasts an outage.
-    private static bool MayWaitOnPurpose(JobState job, PlanningContext context)
+    // A wait for a node, a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
+    private static bool IsExemptFromPolicy(JobState job, PlanningContext context)
     {
         var definition = job.Definition;
         if (definition.Target.Independent || definition.Target.Wait > TimeSpan.Zero)
             return true;
-        if (context.Slots.HasConcurrencyLimit(definition))
+        if (context.Slots.HasConcurrencyLimit(definition) || definition.WhyUninterpretable() is not null)
             return true;
         if (definition is { Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
             return false;
@@ -117,12 +130,17 @@ public static class Misfires
     )
     {
         var windowStart = now - job.Misfire.Window;
-        var from = windowStart > after ? windowStart.AddTicks(-1) : after;
+        var from = Instants.Later(after, (windowStart - job.Jitter).AddTicks(-1));
+        // The window counts from the delayed start.
+        var counts =
+            job.Jitter == TimeSpan.Zero
+                ? isMisfire
+                : due => job.GetPlannedStart(due) >= windowStart && isMisfire?.Invoke(due) != false;
         return job.Misfire.Policy switch
         {
             CatchUp.Skip => [],
-            CatchUp.Latest => DueTimes.LatestRunnable(job, from, last, 1, isMisfire),
-            CatchUp.All => DueTimes.LatestRunnable(job, from, last, MisfirePolicy.MaxCatchUp, isMisfire),
+            CatchUp.Latest => DueTimes.LatestRunnable(job, from, last, 1, counts),
+            CatchUp.All => DueTimes.LatestRunnable(job, from, last, MisfirePolicy.MaxCatchUp, counts),
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
     }

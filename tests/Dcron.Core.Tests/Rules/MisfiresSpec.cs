@@ -283,6 +283,67 @@ public sealed class MisfiresSpec
         Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts()));
     }
 
+    [Fact]
+    public void A_run_that_loses_its_node_after_a_failover_moves_however_late_it_is()
+    {
+        var story = Story.Create(
+            Story.Definition("5 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Skip,
+            }
+        );
+        story.At(290).Plan();
+        story.ActiveSince = Story.Noon.AddSeconds(420);
+        story.Nodes.Add(Story.Node("b", 2));
+
+        story.At(480).DrainNode("a");
+        story.DisarmAll();
+
+        Assert.Equal(story.FirstAttempt(300, "b"), Assert.Single(story.Plan().ArmedAttempts()));
+    }
+
+    [Fact]
+    public void A_run_that_was_planned_before_a_shutdown_is_the_latest_if_it_made_later_ones_overlap()
+    {
+        var story = Story.Create(Story.Definition("*/5 * * * *") with { Overlap = OverlapPolicy.Skip });
+        story.At(290).Plan().DrainNode("a");
+        story.DisarmAll();
+        story.Stopped = [new StoppedNode(Story.Node("a", 1), Story.Noon.AddSeconds(610))];
+        Assert.StartsWith("overlap:", Assert.Single(story.At(600).Plan().Skips).Reason);
+
+        RestartAt(story, 700);
+
+        Assert.Equal(story.FirstAttempt(300), Assert.Single(story.ArmedAttempts()));
+    }
+
+    [Theory]
+    [InlineData(false, 120, true)]
+    [InlineData(true, 120, true)]
+    [InlineData(false, 400, false)]
+    [InlineData(true, 400, false)]
+    public void The_window_counts_from_the_start_that_jitter_delayed(bool wasPlanned, int secondsLate, bool runs)
+    {
+        var job = Story.Definition("5 12 * * *") with
+        {
+            Jitter = TimeSpan.FromHours(12),
+            Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromMinutes(5)),
+        };
+        var start = (int)Story.Seconds(job.GetPlannedStart(Story.Noon.AddMinutes(5)));
+        Assert.True(start > 900);
+        var story = Story.Create(job);
+        if (wasPlanned)
+        {
+            story.At(300).Plan().At(start - 10).DrainNode("a");
+            story.DisarmAll();
+        }
+        story.Nodes = [];
+
+        RestartAt(story, start + secondsLate);
+
+        Assert.Equal(runs ? 1 : 0, story.ArmedAttempts().Count);
+    }
+
     private static void RestartAt(Story story, int seconds)
     {
         story.ActiveSince = Story.Noon.AddSeconds(seconds);
