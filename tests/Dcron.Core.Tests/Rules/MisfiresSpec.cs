@@ -344,6 +344,30 @@ public sealed class MisfiresSpec
         Assert.Equal(runs ? 1 : 0, story.ArmedAttempts().Count);
     }
 
+    [Fact]
+    public void A_run_that_was_planned_before_a_shutdown_outlasts_a_missing_time_zone()
+    {
+        var job = Story.Definition("5 12 * * *");
+        var schedule = new ScheduleWithRemovableZone(job.Schedule);
+        var story = Story.Create(job with { Schedule = schedule });
+        story.At(290).Plan().DrainNode("a");
+        story.DisarmAll();
+        schedule.IsZoneMissing = true;
+
+        RestartAt(story, 370);
+
+        Assert.Equal(story.FirstAttempt(300), Assert.Single(story.ArmedAttempts()));
+    }
+
+    private sealed class ScheduleWithRemovableZone(Schedule inner) : Schedule(inner.Text, inner.TimeZone)
+    {
+        public bool IsZoneMissing { get; set; }
+
+        internal override string? Fault => IsZoneMissing ? "its time zone is not installed" : null;
+
+        public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => inner.GetNextDueTime(after);
+    }
+
     private static void RestartAt(Story story, int seconds)
     {
         story.ActiveSince = Story.Noon.AddSeconds(seconds);
