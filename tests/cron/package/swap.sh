@@ -46,21 +46,25 @@ installs_cron() {
   if (($# > 0)); then apt-get install --yes "$@"; else systemctl enable --now cronie; fi && runuser --user app -- crontab /home/app/crontab && has_booted 1
 }
 
-# replaces_cron [APT-OPTION...]
 replaces_cron() {
-  apt-get install --yes "$@" /share/dcron-cron.deb | tee /dev/fd/2 | grep 'Dcron now runs' && [[ ! -e /usr/sbin/cron ]] && until_true lists '>>minutes'
+  apt-get install --yes /share/dcron-cron.deb | tee /dev/fd/2 | grep 'Dcron now runs' && [[ ! -e /usr/sbin/cron ]] && until_true lists '>>minutes'
 }
 
 nothing_is_setgid() { dpkg-statoverride --list /usr/bin/crontab && ! find -L /usr/bin/crontab /usr/lib/dcron -perm /6000 | grep .; }
 
 # apt stops cron just as a minute begins, when only its log shows whether it has started that minute's lines.
+# cron is frozen until then, or it could start some of them on a slow machine.
 replaces_cron_slowly() {
-  install /dev/fd/0 /root/slow-dpkg <<'END'
+  local settings=/run/systemd/system/cron.service.d
+  install /dev/fd/0 /root/stop-late <<'END'
 #!/bin/sh
-case $* in *--remove*) until [ "$(date +%S)" = 00 ]; do sleep 0.05; done ;; esac
-exec dpkg "$@"
+until [ "$(date +%-S)" -ge 55 ]; do sleep 0.2; done
+kill -STOP "$MAINPID"
+until [ "$(date +%-S)" -lt 55 ]; do sleep 0.05; done
 END
-  has_begun cron-job cron-daemon && replaces_cron -o Dir::Bin::dpkg=/root/slow-dpkg
+  mkdir -p $settings && printf '%s\n' '[Service]' ExecStop=/root/stop-late >$settings/stop-late.conf && systemctl daemon-reload &&
+    has_begun cron-job cron-daemon && replaces_cron && rm -r $settings &&
+    grep 'half-installed cron:' /var/log/dpkg.log | tail -n 1 | tee /dev/fd/2 | grep ':0[0-3] status'
 }
 
 has_run_this_minute() { (($(sort -n /home/app/minutes | tail -n 1) / 60 == EPOCHSECONDS / 60)); }
