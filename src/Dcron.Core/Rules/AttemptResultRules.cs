@@ -146,18 +146,17 @@ public static class AttemptResultRules
     {
         if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
             return false;
-        if (decision.Job.FindOpenExecution(attempt.Id.Execution)?.GetKillReason(attempt.Id.Node) is { } killed)
+        if (decision.Job.FindOpenExecution(attempt.Id.Execution) is not { } open)
+            return false;
+        if (open.GetKillReason(attempt.Id.Node) is { } killed)
         {
             FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return false;
         }
 
-        // An attempt that waited for an earlier execution, a slot or a node was placed late, so measure from its
-        // placement.
-        var late = decision.Now - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        var misfire = decision.Job.Definition.Misfire;
-        if (late <= MisfirePolicy.MisfireThreshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window))
+        if (!Misfires.IsTooLate(decision.Job, decision.Context, open, attempt, decision.Now))
             return true;
+        var late = Misfires.GetLateness(attempt, decision.Now);
         var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
         FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;

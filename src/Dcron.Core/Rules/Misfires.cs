@@ -32,63 +32,93 @@ public static class Misfires
         Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
     }
 
-    /// <summary>Applies the policy to executions that were planned ahead, lost their node when it shut down, and then
+    /// <summary>Applies the policy to attempts that were planned ahead, lost their node when it shut down, and then
     /// became misfires while no scheduler was active. They would otherwise start however late.</summary>
-    internal static void SkipExecutionsMissedInOutage(Decision decision)
+    /// <param name="nodes">The nodes whose attempts to check, or null for all.</param>
+    internal static void SkipAttemptsMissedInOutage(Decision decision, List<string>? nodes)
     {
         // What loses its node later was not waiting because of the outage.
-        var outageEnd = decision.Context.SchedulerActiveSince;
+        var (job, context) = (decision.Job, decision.Context);
+        var outageEnd = context.SchedulerActiveSince;
         if (decision.Now < outageEnd || decision.Now - outageEnd > FirstPlanningPeriod)
             return;
-        var job = decision.Job;
-        var definition = job.Definition;
+        if (IsExemptFromPolicy(job, context))
+            return;
+        var wait = job.Definition.Target.Wait ?? TimeSpan.Zero;
         var missed =
             from open in job.Open
-            where open is { Trigger: Trigger.Schedule, Attempts: { PlacedCount: 0, HasBegun: false } }
-            where open.Attempts.All(attempt => WasArmedAhead(attempt) && IsMissed(attempt.StartAt))
-            where !IsExemptFromPolicy(job, decision.Context) && !IsCaughtUp(open.Due)
-            from attempt in open.Attempts.Unplaced
+            where open.Trigger == Trigger.Schedule
+            from attempt in nodes?.SelectMany(open.Attempts.OnNode) ?? open.Attempts.Unplaced
+            where attempt is { Phase: AttemptPhase.Unplaced, Id.Number: 1 } && WasPlannedAhead(attempt)
+            where outageEnd - attempt.StartAt > wait && IsTooLate(job, context, open, attempt, outageEnd)
             select attempt.Id;
+        var reason = FormatSkipReason(job.Definition.Misfire, Planning.SchedulerUnavailableCause);
         foreach (var id in missed)
-            PendingPlacement.Skip(
-                decision,
-                id,
-                FormatSkipReason(definition.Misfire, Planning.SchedulerUnavailableCause)
-            );
-
-        static bool WasArmedAhead(OpenAttempt attempt) =>
-            attempt.PlannedAt < attempt.StartAt && !PendingPlacement.HasPlaceholderNode(attempt.Id);
-
-        bool IsMissed(DateTimeOffset start) => IsMisfire(start, outageEnd);
-
-        // A later due time that has been skipped does not replace this one.
-        bool IsStillMissed(DateTimeOffset due) =>
-            IsMissed(definition.GetPlannedStart(due)) && (due > job.Cursor || job.Open.Any(open => open.Due == due));
-
-        bool IsCaughtUp(DateTimeOffset due) =>
-            GetCatchUpDueTimes(
-                    definition,
-                    Planning.SecondBefore(due),
-                    GetMisfireCutoff(outageEnd),
-                    outageEnd,
-                    IsStillMissed
-                )
-                .Contains(due);
+            PendingPlacement.Skip(decision, id, reason);
     }
 
-    // A wait for a node, a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
+    /// <summary>Whether the policy skips an attempt that was planned, but had not started by <paramref name="at"/>.
+    /// It never skips a retry, a manual run or a backfill.</summary>
+    internal static bool IsTooLate(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt,
+        DateTimeOffset at
+    )
+    {
+        var late = GetLateness(attempt, at);
+        if (late <= MisfirePolicy.MisfireThreshold)
+            return false;
+        if (attempt.Id.Number > 1 || open.Trigger is Trigger.Manual or Trigger.Backfill)
+            return false;
+        var misfire = job.Definition.Misfire;
+        if (misfire.Policy == CatchUp.Skip || late > misfire.Window)
+            return true;
+        return misfire.Policy == CatchUp.Latest
+            && open.Trigger == Trigger.Schedule
+            && WasPlannedAhead(attempt)
+            && HasLaterMisfire(job, context, attempt.Id, at);
+    }
+
+    /// <summary>An attempt that waited for an earlier execution, a slot or a node is late from its placement.</summary>
+    internal static TimeSpan GetLateness(OpenAttempt attempt, DateTimeOffset at) =>
+        at - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+
+    private static bool WasPlannedAhead(OpenAttempt attempt) =>
+        attempt.PlannedAt < attempt.StartAt && !PendingPlacement.HasPlaceholderNode(attempt.Id);
+
+    // A later due time that started on time, or has been skipped, does not replace this one.
+    private static bool HasLaterMisfire(JobState job, PlanningContext context, AttemptId id, DateTimeOffset at)
+    {
+        var due = id.Execution.Due;
+        var unplanned = DueTimes.FirstRunnable(job.Definition, Instants.Later(due, job.Cursor), at);
+        return (unplanned is { } next && IsMissed(next))
+            || job.Open.Any(later => later.IsScheduled && later.Due > due && IsMissed(later.Due) && Replaces(later));
+
+        bool IsMissed(DateTimeOffset later) => IsMisfire(job.Definition.GetPlannedStart(later), at);
+
+        bool Replaces(OpenExecution later) =>
+            NodeGroups.RunsOnGroup(job, later) && !PendingPlacement.HasPlaceholderNode(later.Attempts[0].Id)
+                ? later.Attempts.OnNode(id.Node).Any(IsPending)
+                : later.Trigger == Trigger.CatchUp || later.Attempts.Any(IsPending);
+
+        bool IsPending(OpenAttempt attempt) =>
+            attempt is { Id.Number: 1, IsFinished: false } && !context.HasAttemptStarted(attempt.Id);
+    }
+
+    // A wait for a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
     private static bool IsExemptFromPolicy(JobState job, PlanningContext context)
     {
         var definition = job.Definition;
-        if (definition.Target.Independent || definition.Target.Wait > TimeSpan.Zero)
-            return true;
         if (context.Slots.HasConcurrencyLimit(definition) || definition.WhyUninterpretable() is not null)
             return true;
         if (definition is { Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
             return false;
         var firstDue = job.Open.Min(open => open.Due);
-        return job.Open.Any(open => open.Attempts.HasBegun)
-            || PendingPlacement.GetUnblockedTime(definition, job.Last, asked: null, firstDue) is not null;
+        var lastDue = job.Open.Max(open => open.Due);
+        return job.Open.Any(open => open.Attempts.HasBegun && (open.Due < lastDue || !open.IsScheduled))
+            || job.Last.Any(end => end.Outcome != Outcome.Skipped && end.At > firstDue);
     }
 
     /// <summary>Whether a due time would be skipped as a misfire if it waited for the next planning pass.</summary>

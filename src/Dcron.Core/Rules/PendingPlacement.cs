@@ -43,7 +43,7 @@ public static class PendingPlacement
         if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
         var affected = FindAffectedNodes(decision);
-        Misfires.SkipExecutionsMissedInOutage(decision);
+        Misfires.SkipAttemptsMissedInOutage(decision, affected);
         if (affected is null && decision.State is not null)
             AbsentNodes.EndExpiredWaits(decision);
         if (decision.State is not { } seen)

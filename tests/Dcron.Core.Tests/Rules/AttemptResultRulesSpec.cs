@@ -357,7 +357,7 @@ public sealed class AttemptResultRulesSpec
     public void An_undelivered_attempt_is_rearmed_unless_the_misfire_policy_forbids_it()
     {
         var story = CreateArmedStory(
-            EveryMinute with
+            Story.Definition("1 12 * * *") with
             {
                 Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromMinutes(5)),
             }

@@ -359,6 +359,173 @@ public sealed class MisfiresSpec
         Assert.Equal(story.FirstAttempt(300), Assert.Single(story.ArmedAttempts()));
     }
 
+    [Theory]
+    [InlineData(20, false, CatchUp.Skip, 400, new double[0])]
+    [InlineData(20, false, CatchUp.Latest, 400, new[] { 300.0 })]
+    [InlineData(20, false, CatchUp.Latest, 4000, new double[0])]
+    [InlineData(7200, false, CatchUp.Skip, 4000, new[] { 300.0 })]
+    [InlineData(7200, true, CatchUp.Skip, 4000, new[] { 300.0 })]
+    [InlineData(null, true, CatchUp.Skip, 400, new double[0])]
+    [InlineData(null, true, CatchUp.Latest, 400, new[] { 300.0 })]
+    [InlineData(null, true, CatchUp.Latest, 4000, new double[0])]
+    public void A_wait_for_a_node_outlasts_a_shutdown_only_until_it_expires(
+        int? waitSeconds,
+        bool independent,
+        CatchUp policy,
+        int restartAt,
+        double[] started
+    )
+    {
+        var story = Story.Create(
+            Story.Definition("5 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = policy },
+                Target = Target.AnyOneNode with
+                {
+                    Nodes = independent ? null : 1,
+                    Independent = independent,
+                    Wait = waitSeconds is { } wait ? TimeSpan.FromSeconds(wait) : null,
+                },
+            }
+        );
+        story.At(290).Plan().DrainNode("a");
+        story.DisarmAll();
+
+        RestartAt(story, restartAt);
+
+        Assert.Equal(started, story.ArmedAttempts().Select(id => Story.Seconds(id.Execution.Due)));
+        Assert.All(story.EndedExecutions, end => Assert.StartsWith("misfire:", end.Reason));
+    }
+
+    [Theory]
+    [InlineData(false, OverlapPolicy.Allow, 400, true)]
+    [InlineData(false, OverlapPolicy.Allow, 4000, false)]
+    [InlineData(false, OverlapPolicy.Queue, 4000, false)]
+    [InlineData(true, OverlapPolicy.Skip, 400, true)]
+    [InlineData(true, OverlapPolicy.Skip, 4000, false)]
+    public void The_node_of_a_group_that_shut_down_with_the_scheduler_follows_the_policy(
+        bool independent,
+        OverlapPolicy overlap,
+        int restartAt,
+        bool runs
+    )
+    {
+        var story = Story.Create(
+            Story.Definition("5 12 * * *") with
+            {
+                Overlap = overlap,
+                Target = Target.AnyOneNode with { Nodes = null, Independent = independent },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(290).Plan().DrainNode("a");
+        story.DisarmAll();
+
+        RestartAt(story, restartAt);
+
+        Assert.Equal(runs, story.ArmedAttempts().Contains(story.FirstAttempt(300)));
+        Assert.Contains(story.FirstAttempt(300, "b"), story.ArmedAttempts());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_independent_node_keeps_its_queue_through_a_shutdown(bool endsBeforeTheOutage)
+    {
+        var story = Story.Create(
+            Story.Definition("5,10 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Nodes = null, Independent = true },
+            }
+        );
+        story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
+        story.At(590).Plan().At(595).DrainNode("a");
+        story.DisarmAll();
+        if (endsBeforeTheOutage)
+            story.At(605).Finish(story.FirstAttempt(300), Outcome.Succeeded);
+
+        RestartAt(story, 5000);
+        story.Finish(story.FirstAttempt(300), Outcome.Succeeded);
+
+        Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts()));
+    }
+
+    [Theory]
+    [InlineData("0,10 5 12 * * *", CatchUp.Latest, 365, new[] { 300.0, 310 })]
+    [InlineData("0,10 5 12 * * *", CatchUp.Latest, 380, new[] { 310.0 })]
+    [InlineData("0,10 5 12 * * *", CatchUp.All, 380, new[] { 300.0, 310 })]
+    [InlineData("0,10 5 12 * * *", CatchUp.Skip, 380, new double[0])]
+    [InlineData("5,10 12 * * *", CatchUp.Latest, 700, new[] { 600.0 })]
+    public void Due_times_that_were_armed_before_a_crash_follow_the_policy(
+        string schedule,
+        CatchUp policy,
+        int restartAt,
+        double[] started
+    )
+    {
+        foreach (var nodes in new int?[] { 1, null })
+        {
+            var story = Story.Create(
+                Story.Definition(schedule) with
+                {
+                    Misfire = MisfirePolicy.Default with { Policy = policy },
+                    Target = Target.AnyOneNode with { Nodes = nodes },
+                }
+            );
+            story.At(296).Plan();
+
+            RestartAfterCrashAt(story, restartAt);
+
+            Assert.Equal(started, story.OpenDueTimes);
+        }
+    }
+
+    [Fact]
+    public void A_later_due_time_that_started_on_time_does_not_replace_a_misfire()
+    {
+        var story = Story.Create("5,10 12 * * *");
+        story.At(290).Plan();
+        story.Nodes = [Story.Node("b", 3)];
+        story.At(600).Plan().MarkStarted(story.FirstAttempt(600, "b"));
+
+        RestartAfterCrashAt(story, 700);
+
+        Assert.Equal([300, 600], story.OpenDueTimes);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_retry_or_a_manual_run_that_was_armed_before_a_crash_is_no_misfire(bool isRetry)
+    {
+        var story = Story.Create(
+            Story.Definition("5 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Retry = RetryPolicy.None with { Attempts = 2 },
+            }
+        );
+        if (isRetry)
+            story.At(300).Plan().Finish(story.FirstAttempt(300), Outcome.Failed);
+        else
+            story.Run("x");
+        var armed = Assert.Single(story.ArmedAttempts());
+
+        RestartAfterCrashAt(story, 5000);
+
+        Assert.Equal(armed, Assert.Single(story.ArmedAttempts()));
+    }
+
+    private static void RestartAfterCrashAt(Story story, int seconds)
+    {
+        var crashed = Story.Node("a", 1).Incarnation;
+        story.ActiveSince = Story.Noon.AddSeconds(seconds);
+        story.Nodes = [Story.Node("a", 2)];
+        story.At(seconds).ApplyRule(decision => AttemptResultRules.HandleNodeRestarted(decision, crashed, _ => false));
+    }
+
     private sealed class ScheduleWithRemovableZone(Schedule inner) : Schedule(inner.Text, inner.TimeZone)
     {
         public bool IsZoneMissing { get; set; }
