@@ -20,6 +20,9 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
 
     public bool IsCronRunning { get; private set; }
 
+    /// <summary>Whether cron holds the lock, or this node has released it for cron.</summary>
+    public bool IsLeftToCron { get; private set; }
+
     /// <inheritdoc cref="WatchedCrontabs.CronStoppedAt"/>
     public DateTimeOffset? CronStoppedAt { get; private set; }
 
@@ -40,6 +43,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             if (File.Exists(cronReturnsPath))
             {
                 Dispose();
+                IsLeftToCron = true;
                 LockError =
                     $"{cronReturnsPath}: cron is being restored, so Dcron does not run cron's own crontabs. To cancel that, delete this file";
                 return;
@@ -52,13 +56,14 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             // Clear cron's pid only after the caller has learned that cron ran, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0)
                 RandomAccess.SetLength(lockHandle, 0);
-            IsCronRunning = false;
+            IsCronRunning = IsLeftToCron = false;
             LockError = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Dispose();
             IsCronRunning = e.HResult == EWouldBlock;
+            IsLeftToCron |= IsCronRunning;
             cronHasRun |= IsCronRunning;
             HasFoundCron |= IsCronRunning;
             CronStoppedAt = null;

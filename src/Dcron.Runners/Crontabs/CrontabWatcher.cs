@@ -66,6 +66,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         var cronHasRun = cronLock?.ReadAndResetCronHasRun() == true;
         if (cronHasRun && FindWhenCronLastRan(cronLock!) is { } ranUntil)
             state.CronRanUntil = ranUntil;
+        hasChanged |= TryUpdateLockHolder();
         if (hasChanged || cronHasRun || booted.Count > 0 || StateFile.SaveProblem is not null)
             SaveState();
 
@@ -118,7 +119,15 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
     public void Dispose() => cronLock?.Dispose();
 
     private DateTimeOffset? FindWhenCronLastRan(CronLock held) =>
-        held.CronStoppedAt ?? (held.HasFoundCron ? clock.GetUtcNow() : null);
+        held.CronStoppedAt ?? (held.HasFoundCron || state.IsLockLeftToCron ? clock.GetUtcNow() : null);
+
+    private bool TryUpdateLockHolder()
+    {
+        var before = state.IsLockLeftToCron;
+        if (cronLock is { IsHeld: true } or { IsLeftToCron: true })
+            state.IsLockLeftToCron = cronLock.IsLeftToCron;
+        return state.IsLockLeftToCron != before;
+    }
 
     private static bool ShouldReport(WatchedCrontabs now, WatchedCrontabs before)
     {

@@ -17,6 +17,10 @@ internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary
 
     /// <inheritdoc cref="WatchedCrontabs.CronRanUntil"/>
     public DateTimeOffset? CronRanUntil { get; set; }
+
+    /// <summary>Whether the node has left the lock to cron since it last held it. A reboot leaves no other trace of
+    /// that.</summary>
+    public bool IsLockLeftToCron { get; set; }
 }
 
 /// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and

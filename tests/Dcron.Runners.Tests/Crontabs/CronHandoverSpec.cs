@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Work;
 using Dcron.Runners.Crontabs;
 
@@ -95,6 +96,35 @@ public sealed class CronHandoverSpec : IDisposable
                 .Lines.Where(line => !restarted.IsReadByCron(line.Job))
                 .Select(line => ((ShellWork)line.Job.Work).Command)
         );
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Remembers_across_one_reboot_that_it_left_the_lock_to_cron(bool wasRequested)
+    {
+        if (wasRequested)
+        {
+            machine.Start();
+            machine.Write(CronHandoverFiles.CronReturns, "");
+            machine.Scan();
+        }
+        else
+            using (StartCron())
+                machine.Start();
+
+        var ranUntil = Reboot().CronRanUntil;
+
+        Assert.Equal(machine.Clock.GetUtcNow(), ranUntil);
+        Assert.Equal(ranUntil, Reboot().CronRanUntil);
+
+        WatchedCrontabs Reboot()
+        {
+            machine.Stop();
+            Array.ForEach(Directory.GetFiles(machine.PathOf("run")), File.Delete);
+            machine.Clock.Advance(TimeSpan.FromSeconds(20));
+            return machine.Start();
+        }
     }
 
     [Fact]
