@@ -125,6 +125,7 @@ has_one_shim() { [[ $(cat /proc/[0-9]*/comm 2>/dev/null | grep --count --line-re
 swap_to_cron() {
   check 'Dcron runs a minute' starts_long_line
   check 'cron then replaces dcron-cron' restores_cron
+  check 'the node has recorded the return' grep '"isLockLeftToCron":true' /var/lib/dcron/*.crontabs/files.json
   check 'the removal names the file that cron cannot read' warns_of_extensions
   check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
   check 'cron runs the next minute' next_minute
