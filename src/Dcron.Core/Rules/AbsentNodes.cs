@@ -9,7 +9,7 @@ namespace Dcron.Core.Rules;
 internal static class AbsentNodes
 {
     // Thousands of executors need longer than the usual grace period to report to a new scheduler.
-    private static readonly TimeSpan ReconnectionPeriod = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan ReconnectionPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Skips the attempts whose node has not returned in time.</summary>
     public static void EndExpiredWaits(Decision decision)
@@ -99,7 +99,7 @@ internal static class AbsentNodes
     }
 
     // After a failover, a node that was waiting for its turn looks absent until it reports.
-    private static bool MayStillReport(PlanningContext context, OpenAttempt attempt) =>
+    public static bool MayStillReport(PlanningContext context, OpenAttempt attempt) =>
         context.IsAwaitingExecutorReports
         || (
             attempt.StartAt < context.SchedulerActiveSince

@@ -37,28 +37,35 @@ public static class Misfires
     /// <param name="nodes">The nodes whose attempts to check, or null for all.</param>
     internal static void SkipAttemptsMissedInOutage(Decision decision, List<string>? nodes)
     {
-        // What loses its node later was not waiting because of the outage.
         var (job, context) = (decision.Job, decision.Context);
         var outageEnd = context.SchedulerActiveSince;
-        if (decision.Now < outageEnd || decision.Now - outageEnd > FirstPlanningPeriod)
+        if (decision.Now < outageEnd || decision.Now - outageEnd > AbsentNodes.ReconnectionPeriod)
             return;
-        if (IsExemptFromPolicy(job, context))
+        // An explicit wait for a node starts again under a new scheduler.
+        if (job.Definition.Target.Wait > TimeSpan.Zero || IsExemptFromPolicy(job, context))
             return;
-        var wait = job.Definition.Target.Wait ?? TimeSpan.Zero;
         var missed =
             from open in job.Open
             where open.Trigger == Trigger.Schedule
             from attempt in nodes?.SelectMany(open.Attempts.OnNode) ?? open.Attempts.Unplaced
             where attempt is { Phase: AttemptPhase.Unplaced, Id.Number: 1 } && WasPlannedAhead(attempt)
-            where outageEnd - attempt.StartAt > wait && IsTooLate(job, context, open, attempt, outageEnd)
+            where IsDecidedNow(open, attempt) && IsTooLate(job, context, open, attempt, outageEnd)
             select attempt.Id;
         var reason = FormatSkipReason(job.Definition.Misfire, Planning.SchedulerUnavailableCause);
         foreach (var id in missed)
             PendingPlacement.Skip(decision, id, reason);
+
+        // What loses its node later was not waiting because of the outage. A node that stays away from its group's run
+        // is skipped as absent instead.
+        bool IsDecidedNow(OpenExecution open, OpenAttempt attempt) =>
+            open.Attempts.HasBegun && NodeGroups.IsBoundToNode(job, open, attempt.Id)
+                ? AbsentNodes.MayStillReport(context, attempt)
+                    && NodeGroups.FindEligibleNode(job, context, attempt.Id.Node) is not null
+                : decision.Now - outageEnd <= FirstPlanningPeriod;
     }
 
     /// <summary>Whether the policy skips an attempt that was planned, but had not started by <paramref name="at"/>.
-    /// It never skips a retry, a manual run or a backfill.</summary>
+    /// It never skips a retry, a manual run, a backfill or a queued run.</summary>
     internal static bool IsTooLate(
         JobState job,
         PlanningContext context,
@@ -70,7 +77,11 @@ public static class Misfires
         var late = GetLateness(attempt, at);
         if (late <= MisfirePolicy.MisfireThreshold)
             return false;
-        if (attempt.Id.Number > 1 || open.Trigger is Trigger.Manual or Trigger.Backfill)
+        if (
+            attempt.Id.Number > 1
+            || open.Trigger is Trigger.Manual or Trigger.Backfill
+            || WasQueued(job, context, attempt)
+        )
             return false;
         var misfire = job.Definition.Misfire;
         if (misfire.Policy == CatchUp.Skip || late > misfire.Window)
@@ -78,8 +89,28 @@ public static class Misfires
         return misfire.Policy == CatchUp.Latest
             && open.Trigger == Trigger.Schedule
             && WasPlannedAhead(attempt)
+            && !IsExemptFromPolicy(job, context)
+            && !OutlastsOnOtherNode()
             && HasLaterMisfire(job, context, attempt.Id, at);
+
+        // The later due time would then be skipped for overlap, and this node would run neither.
+        bool OutlastsOnOtherNode() =>
+            job.Definition is { Overlap: OverlapPolicy.Skip, Target.Independent: false }
+            && open.Attempts.PlacedCount > (attempt.Phase == AttemptPhase.Unplaced ? 0 : 1);
     }
+
+    // Whether this scheduler saw the attempt become due behind an earlier run.
+    private static bool WasQueued(JobState job, PlanningContext context, OpenAttempt attempt)
+    {
+        if (job.Definition.Overlap != OverlapPolicy.Queue || attempt.StartAt < context.SchedulerActiveSince)
+            return false;
+        var earlier = job.Open.Where(open => open.Due < attempt.Id.Execution.Due);
+        return earlier.Any(open => open.Attempts.OnNode(attempt.Id.Node).Any(a => context.HasAttemptStarted(a.Id)))
+            || HasRunEndedAfter(job, attempt.StartAt);
+    }
+
+    private static bool HasRunEndedAfter(JobState job, DateTimeOffset time) =>
+        job.Last.Any(end => end.Outcome != Outcome.Skipped && end.At > time);
 
     /// <summary>An attempt that waited for an earlier execution, a slot or a node is late from its placement.</summary>
     internal static TimeSpan GetLateness(OpenAttempt attempt, DateTimeOffset at) =>
@@ -92,8 +123,7 @@ public static class Misfires
     private static bool HasLaterMisfire(JobState job, PlanningContext context, AttemptId id, DateTimeOffset at)
     {
         var due = id.Execution.Due;
-        var unplanned = DueTimes.FirstRunnable(job.Definition, Instants.Later(due, job.Cursor), at);
-        return (unplanned is { } next && IsMissed(next))
+        return DueTimes.RunnableBetween(job.Definition, Instants.Later(due, job.Cursor), at).Any(IsMissed)
             || job.Open.Any(later => later.IsScheduled && later.Due > due && IsMissed(later.Due) && Replaces(later));
 
         bool IsMissed(DateTimeOffset later) => IsMisfire(job.Definition.GetPlannedStart(later), at);
@@ -118,7 +148,7 @@ public static class Misfires
         var firstDue = job.Open.Min(open => open.Due);
         var lastDue = job.Open.Max(open => open.Due);
         return job.Open.Any(open => open.Attempts.HasBegun && (open.Due < lastDue || !open.IsScheduled))
-            || job.Last.Any(end => end.Outcome != Outcome.Skipped && end.At > firstDue);
+            || HasRunEndedAfter(job, firstDue);
     }
 
     /// <summary>Whether a due time would be skipped as a misfire if it waited for the next planning pass.</summary>

@@ -360,15 +360,12 @@ public sealed class MisfiresSpec
     }
 
     [Theory]
-    [InlineData(20, false, CatchUp.Skip, 400, new double[0])]
-    [InlineData(20, false, CatchUp.Latest, 400, new[] { 300.0 })]
-    [InlineData(20, false, CatchUp.Latest, 4000, new double[0])]
-    [InlineData(7200, false, CatchUp.Skip, 4000, new[] { 300.0 })]
+    [InlineData(20, false, CatchUp.Skip, 400, new[] { 300.0 })]
     [InlineData(7200, true, CatchUp.Skip, 4000, new[] { 300.0 })]
     [InlineData(null, true, CatchUp.Skip, 400, new double[0])]
     [InlineData(null, true, CatchUp.Latest, 400, new[] { 300.0 })]
     [InlineData(null, true, CatchUp.Latest, 4000, new double[0])]
-    public void A_wait_for_a_node_outlasts_a_shutdown_only_until_it_expires(
+    public void Only_an_explicit_wait_for_a_node_starts_again_after_a_shutdown(
         int? waitSeconds,
         bool independent,
         CatchUp policy,
@@ -516,6 +513,75 @@ public sealed class MisfiresSpec
         RestartAfterCrashAt(story, 5000);
 
         Assert.Equal(armed, Assert.Single(story.ArmedAttempts()));
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Latest, true)]
+    [InlineData(CatchUp.Latest, false)]
+    [InlineData(CatchUp.Skip, false)]
+    public void A_queue_outlasts_the_crash_of_its_node(CatchUp policy, bool schedulerCrashesToo)
+    {
+        var story = Story.Create(
+            Story.Definition("1-4 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = policy },
+                Overlap = OverlapPolicy.Queue,
+            }
+        );
+        story.At(60).Plan().MarkStarted(story.FirstAttempt(60));
+        story.At(110).Plan().At(170).Plan().At(230).Plan().At(600);
+        var crashed = story.Nodes[0].Incarnation;
+        story.Nodes = [Story.Node("a", 2)];
+        if (schedulerCrashesToo)
+            story.ActiveSince = story.Now;
+
+        story.ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, crashed, id => id == story.FirstAttempt(60)));
+
+        Assert.Equal([60, 120, 180, 240], story.OpenDueTimes);
+    }
+
+    [Fact]
+    public void A_misfire_that_would_overlap_its_group_does_not_replace_the_run_of_one_node()
+    {
+        var story = Story.Create(
+            Story.Definition("5,10 12 * * *") with
+            {
+                Overlap = OverlapPolicy.Skip,
+                Target = Target.AnyOneNode with { Nodes = null },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(290).Plan();
+
+        RestartAfterCrashAt(story, 700);
+
+        Assert.Contains(story.FirstAttempt(300), story.ArmedAttempts());
+    }
+
+    [Theory]
+    [InlineData(true, "misfire:")]
+    [InlineData(false, "absent:")]
+    public void A_node_of_a_group_has_a_misfire_only_if_it_returns_after_the_outage(bool returns, string reason)
+    {
+        var story = Story.Create(
+            Story.Definition("5 12 * * *") with
+            {
+                Target = Target.AnyOneNode with { Nodes = null },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(290).Plan().DrainNode("a");
+        story.DisarmAll();
+        story.Expected.Add(Story.Node("a", 1));
+        story.ActiveSince = Story.Noon.AddSeconds(4000);
+        story.At(4000).Plan();
+
+        if (returns)
+            story.Nodes.Add(Story.Node("a", 2));
+        story.At(4008).Plan().At(4070).Plan();
+
+        var end = Assert.Single(story.Events.OfType<JobEvent.AttemptFinished>());
+        Assert.StartsWith(reason, end.Result.Reason);
     }
 
     private static void RestartAfterCrashAt(Story story, int seconds)
