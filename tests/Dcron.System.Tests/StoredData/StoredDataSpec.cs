@@ -120,8 +120,8 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
             () => node.Log
         );
 
-        // The retry was due an hour after the store was written, so it is skipped as a misfire.
-        Assert.Equal(["Failed: Failed, Skipped"], await GetOutcomesAsync(node, "retries"));
+        // The retry was due an hour after the store was written. The misfire policy does not apply to it.
+        Assert.Equal(["Succeeded: Failed, Succeeded"], await GetOutcomesAsync(node, "retries"));
         Assert.Equal(["Lost: Lost"], await GetOutcomesAsync(node, "lost"));
         Assert.Equal(["Succeeded: Lost, Succeeded"], await GetOutcomesAsync(node, "reruns"));
         Assert.Equal(["Succeeded: Succeeded", "Succeeded: Succeeded"], await GetOutcomesAsync(node, "waits"));
