@@ -41,8 +41,7 @@ public static class Misfires
         var outageEnd = context.SchedulerActiveSince;
         if (decision.Now < outageEnd || decision.Now - outageEnd > AbsentNodes.ReconnectionPeriod)
             return;
-        // An explicit wait for a node starts again under a new scheduler.
-        if (job.Definition.Target.Wait > TimeSpan.Zero || IsExemptFromPolicy(job, context))
+        if (IsExemptFromPolicy(job, context))
             return;
         var missed =
             from open in job.Open
@@ -65,7 +64,7 @@ public static class Misfires
     }
 
     /// <summary>Whether the policy skips an attempt that was planned, but had not started by <paramref name="at"/>.
-    /// It never skips a retry, a manual run, a backfill or a queued run.</summary>
+    /// It never skips a retry, a manual run or a backfill.</summary>
     internal static bool IsTooLate(
         JobState job,
         PlanningContext context,
@@ -99,10 +98,12 @@ public static class Misfires
             && open.Attempts.PlacedCount > (attempt.Phase == AttemptPhase.Unplaced ? 0 : 1);
     }
 
-    // Whether this scheduler saw the attempt become due behind an earlier run.
+    // Whether this scheduler saw the attempt become due behind an earlier run, in a queue that the executor holds.
     private static bool WasQueued(JobState job, PlanningContext context, OpenAttempt attempt)
     {
         if (job.Definition.Overlap != OverlapPolicy.Queue || attempt.StartAt < context.SchedulerActiveSince)
+            return false;
+        if (!OverlapRules.IsEnforcedByExecutor(job.Definition))
             return false;
         var earlier = job.Open.Where(open => open.Due < attempt.Id.Execution.Due);
         return earlier.Any(open => open.Attempts.OnNode(attempt.Id.Node).Any(a => context.HasAttemptStarted(a.Id)))
@@ -137,10 +138,12 @@ public static class Misfires
             attempt is { Id.Number: 1, IsFinished: false } && !context.HasAttemptStarted(attempt.Id);
     }
 
-    // A wait for a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
+    // A wait for a node, a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
     private static bool IsExemptFromPolicy(JobState job, PlanningContext context)
     {
         var definition = job.Definition;
+        if (definition.Target.Wait > TimeSpan.Zero)
+            return true;
         if (context.Slots.HasConcurrencyLimit(definition) || definition.WhyUninterpretable() is not null)
             return true;
         if (definition is { Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })

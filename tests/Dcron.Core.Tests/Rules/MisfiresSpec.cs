@@ -584,6 +584,46 @@ public sealed class MisfiresSpec
         Assert.StartsWith(reason, end.Result.Reason);
     }
 
+    [Fact]
+    public void A_run_on_another_node_does_not_queue_the_misfire_of_an_independent_node()
+    {
+        var story = Story.Create(
+            Story.Definition("1,2 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Nodes = null, Independent = true },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(60).Plan().Finish(story.FirstAttempt(60), Outcome.Succeeded);
+        story.At(110).Plan().At(140).Finish(story.FirstAttempt(60, "b"), Outcome.Succeeded);
+        Assert.Contains(story.FirstAttempt(120), story.ArmedAttempts());
+        var crashed = story.Nodes[0].Incarnation;
+        story.Nodes[0] = Story.Node("a", 2);
+
+        story.At(500).ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, crashed, _ => false));
+
+        Assert.DoesNotContain(story.FirstAttempt(120), story.ArmedAttempts());
+    }
+
+    [Fact]
+    public void A_later_run_that_waits_for_the_crashed_node_does_not_replace_a_misfire()
+    {
+        var story = Story.Create(
+            Story.Definition("1,2 12 * * *") with
+            {
+                Target = Target.AnyOneNode with { Wait = TimeSpan.FromHours(1) },
+            }
+        );
+        story.At(50).Plan().Nodes = [];
+        story.At(120).Plan();
+
+        RestartAfterCrashAt(story, 300);
+
+        Assert.Equal([60, 120], story.OpenDueTimes);
+    }
+
     private static void RestartAfterCrashAt(Story story, int seconds)
     {
         var crashed = Story.Node("a", 1).Incarnation;
