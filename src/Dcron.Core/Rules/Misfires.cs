@@ -79,7 +79,7 @@ public static class Misfires
         if (
             attempt.Id.Number > 1
             || open.Trigger is Trigger.Manual or Trigger.Backfill
-            || WasQueued(job, context, attempt)
+            || WasQueuedOnExecutor(job, open, attempt)
         )
             return false;
         var misfire = job.Definition.Misfire;
@@ -98,17 +98,13 @@ public static class Misfires
             && open.Attempts.PlacedCount > (attempt.Phase == AttemptPhase.Unplaced ? 0 : 1);
     }
 
-    // Whether this scheduler saw the attempt become due behind an earlier run, in a queue that the executor holds.
-    private static bool WasQueued(JobState job, PlanningContext context, OpenAttempt attempt)
-    {
-        if (job.Definition.Overlap != OverlapPolicy.Queue || attempt.StartAt < context.SchedulerActiveSince)
-            return false;
-        if (!OverlapRules.IsEnforcedByExecutor(job.Definition))
-            return false;
-        var earlier = job.Open.Where(open => open.Due < attempt.Id.Execution.Due);
-        return earlier.Any(open => open.Attempts.OnNode(attempt.Id.Node).Any(a => context.HasAttemptStarted(a.Id)))
-            || HasRunEndedAfter(job, attempt.StartAt);
-    }
+    // The time of a crash is unknown, so a run that it interrupted counts as running until its node reports an end.
+    private static bool WasQueuedOnExecutor(JobState job, OpenExecution open, OpenAttempt attempt) =>
+        OverlapRules.GetExecutorOverlapPolicy(job.Definition, open) == OverlapPolicy.Queue
+        && (
+            job.Open.Any(earlier => earlier.Due < open.Due && earlier.Attempts.HasBegun)
+            || HasRunEndedAfter(job, attempt.StartAt)
+        );
 
     private static bool HasRunEndedAfter(JobState job, DateTimeOffset time) =>
         job.Last.Any(end => end.Outcome != Outcome.Skipped && end.At > time);

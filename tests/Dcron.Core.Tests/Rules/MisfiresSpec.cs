@@ -264,6 +264,25 @@ public sealed class MisfiresSpec
     }
 
     [Fact]
+    public void A_misfire_does_not_queue_behind_another_misfire_after_a_shutdown()
+    {
+        var story = Story.Create(
+            Story.Definition("0,10 5 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+            }
+        );
+        story.At(296).Plan().DrainNode("a");
+        story.DisarmAll();
+        Assert.Equal([300, 310], story.OpenDueTimes);
+
+        RestartAt(story, 400);
+
+        Assert.Empty(story.OpenDueTimes);
+    }
+
+    [Fact]
     public void A_run_that_was_queued_before_a_shutdown_keeps_its_turn()
     {
         var story = Story.Create(
@@ -462,12 +481,14 @@ public sealed class MisfiresSpec
         double[] started
     )
     {
-        foreach (var nodes in new int?[] { 1, null })
+        foreach (var overlap in new[] { OverlapPolicy.Allow, OverlapPolicy.Queue })
+        foreach (var nodes in overlap == OverlapPolicy.Allow ? new int?[] { 1, null } : [1])
         {
             var story = Story.Create(
                 Story.Definition(schedule) with
                 {
                     Misfire = MisfirePolicy.Default with { Policy = policy },
+                    Overlap = overlap,
                     Target = Target.AnyOneNode with { Nodes = nodes },
                 }
             );
@@ -518,6 +539,7 @@ public sealed class MisfiresSpec
     [Theory]
     [InlineData(CatchUp.Latest, true)]
     [InlineData(CatchUp.Latest, false)]
+    [InlineData(CatchUp.Skip, true)]
     [InlineData(CatchUp.Skip, false)]
     public void A_queue_outlasts_the_crash_of_its_node(CatchUp policy, bool schedulerCrashesToo)
     {
@@ -538,6 +560,73 @@ public sealed class MisfiresSpec
         story.ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, crashed, id => id == story.FirstAttempt(60)));
 
         Assert.Equal([60, 120, 180, 240], story.OpenDueTimes);
+    }
+
+    // The run at 60 s ends before the next is due, ends during the outage, or fails and waits for its retry.
+    [Theory]
+    [InlineData(110, Outcome.Succeeded, false)]
+    [InlineData(5000, Outcome.Succeeded, true)]
+    [InlineData(110, Outcome.Failed, true)]
+    public void After_a_crash_only_a_run_that_was_due_behind_another_is_queued(int endsAt, Outcome outcome, bool runs)
+    {
+        foreach (var policy in Enum.GetValues<CatchUp>())
+        {
+            var story = Story.Create(
+                Story.Definition("1,2 12 * * *") with
+                {
+                    Misfire = MisfirePolicy.Default with { Policy = policy },
+                    Overlap = OverlapPolicy.Queue,
+                    Retry = RetryPolicy.None with { Attempts = 2 },
+                }
+            );
+            story.At(60).Plan().At(110).Plan().At(endsAt).Finish(story.FirstAttempt(60), outcome);
+
+            RestartAfterCrashAt(story, 5000);
+
+            Assert.Equal(runs, story.OpenDueTimes.Contains(120));
+        }
+    }
+
+    [Fact]
+    public void A_catch_up_that_queues_outlasts_a_second_outage()
+    {
+        var story = Story.Create(
+            Story.Definition("1-3 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.All },
+                Overlap = OverlapPolicy.Queue,
+            }
+        );
+        story.At(600).Plan().At(5000).Finish(story.FirstAttempt(60), Outcome.Lost);
+
+        RestartAfterCrashAt(story, 5000);
+
+        Assert.Equal([120, 180], story.OpenDueTimes);
+    }
+
+    // The jitter is longer than the period, so the second due time can start after the third.
+    [Fact]
+    public void Any_later_misfire_replaces_an_armed_run_even_if_jitter_delays_the_next_due_time()
+    {
+        var (job, starts) = (
+            from seconds in Enumerable.Range(600, 3000)
+            let candidate = Story.Definition("1-3 12 * * *") with
+            {
+                Jitter = TimeSpan.FromSeconds(seconds),
+            }
+            let at = Enumerable
+                .Range(1, 3)
+                .Select(minute => (int)Story.Seconds(candidate.GetPlannedStart(Story.Noon.AddMinutes(minute))))
+                .ToArray()
+            where at[0] < 100 && at[1] > at[2] + 120
+            select (candidate, at)
+        ).First();
+        var story = Story.Create(job).At(starts[0] - 5).Plan();
+        Assert.Equal(story.FirstAttempt(60), Assert.Single(story.ArmedAttempts()));
+
+        RestartAfterCrashAt(story, starts[2] + 90);
+
+        Assert.DoesNotContain(60, story.OpenDueTimes);
     }
 
     [Fact]
@@ -622,6 +711,37 @@ public sealed class MisfiresSpec
         RestartAfterCrashAt(story, 300);
 
         Assert.Equal([60, 120], story.OpenDueTimes);
+    }
+
+    // Arming ahead is an optimization, so it must not change which due times of an outage run.
+    [Fact]
+    public void An_outage_has_the_same_effect_whether_or_not_its_first_due_times_were_armed()
+    {
+        string[] schedules = ["*/10 5-59 * * * *", "5-59 * * * *", "*/5 * * * *", "5 12 * * *"];
+        for (var seed = 0; seed < 500; seed++)
+        {
+            var random = new Random(seed);
+            var job = Story.Definition(random.GetItems(schedules, 1)[0]) with
+            {
+                Misfire = new MisfirePolicy((CatchUp)random.Next(3), TimeSpan.FromMinutes(random.Next(2, 12))),
+                Overlap = random.Next(2) == 0 ? OverlapPolicy.Allow : OverlapPolicy.Queue,
+            };
+            var restartAt = (10 * random.Next(30, 120)) + random.Next(1, 10);
+            var (unplanned, crashed, stopped) = (Story.Create(job), Story.Create(job), Story.Create(job));
+            crashed.At(296).Plan();
+            stopped.At(296).Plan().DrainNode("a");
+            stopped.DisarmAll();
+
+            unplanned.Nodes = [];
+            RestartAt(unplanned, restartAt);
+            RestartAfterCrashAt(crashed, restartAt);
+            RestartAt(stopped, restartAt);
+
+            Assert.Equal(Describe(unplanned), Describe(crashed));
+            Assert.Equal(Describe(unplanned), Describe(stopped));
+
+            string Describe(Story story) => $"seed {seed}: {string.Join(' ', story.OpenDueTimes)}";
+        }
     }
 
     private static void RestartAfterCrashAt(Story story, int seconds)
