@@ -77,8 +77,10 @@ internal sealed class Tiers(Report report)
         await report.RunStageAsync("Quick tests with whole simulations", () =>
             RunInTwoLanesAsync(QuickProjects, NoSystemTests)
         );
+        // Most of these specs keep a whole cluster busy, and four at once starve each other on two cores. The runner
+        // adds a second spec while CPUs are idle.
         await report.RunStageAsync("Older upgrades and long scenarios", () =>
-            RunSequentiallyAsync([TestProject.System], "-trait", "tier=release")
+            RunSequentiallyAsync([TestProject.System], "-trait", "tier=release", "-maxThreads", "1")
         );
     }
 
