@@ -79,7 +79,7 @@ public static class Misfires
         if (
             attempt.Id.Number > 1
             || open.Trigger is Trigger.Manual or Trigger.Backfill
-            || WasQueuedOnExecutor(job, open, attempt)
+            || WasQueued(job, open, attempt)
         )
             return false;
         var misfire = job.Definition.Misfire;
@@ -99,12 +99,26 @@ public static class Misfires
     }
 
     // The time of a crash is unknown, so a run that it interrupted counts as running until its node reports an end.
-    private static bool WasQueuedOnExecutor(JobState job, OpenExecution open, OpenAttempt attempt) =>
-        OverlapRules.GetExecutorOverlapPolicy(job.Definition, open) == OverlapPolicy.Queue
-        && (
-            job.Open.Any(earlier => earlier.Due < open.Due && earlier.Attempts.HasBegun)
-            || HasRunEndedAfter(job, attempt.StartAt)
-        );
+    private static bool WasQueued(JobState job, OpenExecution open, OpenAttempt attempt)
+    {
+        var definition = job.Definition;
+        // An independent node is given an attempt only when its turn has come.
+        var mayHaveWaited = definition.Target.Independent
+            ? attempt.On == default
+                && definition
+                    is not ({ Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
+            : OverlapRules.GetExecutorOverlapPolicy(definition, open) == OverlapPolicy.Queue;
+        if (!mayHaveWaited)
+            return false;
+        if (job.Open.Any(earlier => earlier.Due < open.Due && HasBegun(earlier)))
+            return true;
+        // Attempts that a shutdown has disarmed are still queued behind the first of them.
+        var since = attempt.Phase == AttemptPhase.Unplaced ? job.Open.Min(other => other.Due) : attempt.StartAt;
+        return definition.Overlap == OverlapPolicy.Queue && HasRunEndedAfter(job, since);
+
+        bool HasBegun(OpenExecution earlier) =>
+            OverlapRules.GetRivals(job, earlier, attempt.Id.Node).Any(rival => rival.HasBegun);
+    }
 
     private static bool HasRunEndedAfter(JobState job, DateTimeOffset time) =>
         job.Last.Any(end => end.Outcome != Outcome.Skipped && end.At > time);
@@ -134,21 +148,11 @@ public static class Misfires
             attempt is { Id.Number: 1, IsFinished: false } && !context.HasAttemptStarted(attempt.Id);
     }
 
-    // A wait for a node, a slot or an earlier run outlasts an outage. Without a schedule, the policy cannot be applied.
-    private static bool IsExemptFromPolicy(JobState job, PlanningContext context)
-    {
-        var definition = job.Definition;
-        if (definition.Target.Wait > TimeSpan.Zero)
-            return true;
-        if (context.Slots.HasConcurrencyLimit(definition) || definition.WhyUninterpretable() is not null)
-            return true;
-        if (definition is { Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
-            return false;
-        var firstDue = job.Open.Min(open => open.Due);
-        var lastDue = job.Open.Max(open => open.Due);
-        return job.Open.Any(open => open.Attempts.HasBegun && (open.Due < lastDue || !open.IsScheduled))
-            || HasRunEndedAfter(job, firstDue);
-    }
+    // A wait for a node or a slot outlasts an outage. Without a schedule, the policy cannot be applied.
+    private static bool IsExemptFromPolicy(JobState job, PlanningContext context) =>
+        job.Definition.Target.Wait > TimeSpan.Zero
+        || context.Slots.HasConcurrencyLimit(job.Definition)
+        || job.Definition.WhyUninterpretable() is not null;
 
     /// <summary>Whether a due time would be skipped as a misfire if it waited for the next planning pass.</summary>
     internal static bool IsAboutToBeSkipped(JobDefinition job, DateTimeOffset due, DateTimeOffset now) =>

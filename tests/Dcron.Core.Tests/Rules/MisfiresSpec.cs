@@ -444,9 +444,11 @@ public sealed class MisfiresSpec
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_independent_node_keeps_its_queue_through_a_shutdown(bool endsBeforeTheOutage)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void An_independent_node_keeps_its_queue_through_a_shutdown(bool endsBeforeTheOutage, bool hasOtherNode)
     {
         var story = Story.Create(
             Story.Definition("5,10 12 * * *") with
@@ -456,6 +458,8 @@ public sealed class MisfiresSpec
                 Target = Target.AnyOneNode with { Nodes = null, Independent = true },
             }
         );
+        if (hasOtherNode)
+            story.Nodes.Add(Story.Node("b", 3));
         story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
         story.At(590).Plan().At(595).DrainNode("a");
         story.DisarmAll();
@@ -465,7 +469,7 @@ public sealed class MisfiresSpec
         RestartAt(story, 5000);
         story.Finish(story.FirstAttempt(300), Outcome.Succeeded);
 
-        Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts()));
+        Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts(), id => id.Node == "a"));
     }
 
     [Theory]
@@ -694,6 +698,58 @@ public sealed class MisfiresSpec
         story.At(500).ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, crashed, _ => false));
 
         Assert.DoesNotContain(story.FirstAttempt(120), story.ArmedAttempts());
+    }
+
+    // Node b stays up, and its runs are slow, unreported or done. None of them holds back a run on node a.
+    [Fact]
+    public void The_misfires_of_an_independent_node_do_not_depend_on_the_other_nodes()
+    {
+        var cases =
+            from policy in Enum.GetValues<CatchUp>()
+            from overlap in new[] { OverlapPolicy.Allow, OverlapPolicy.Queue, OverlapPolicy.Replace }
+            from failures in new[] { 0, 1, 2 }
+            from crashes in new[] { false, true }
+            from slowRunEndsAt in new[] { 241, 400 }
+            // With replace, the runs of a catch-up end each other.
+            where (policy, overlap) != (CatchUp.All, OverlapPolicy.Replace)
+            select (policy, overlap, failures, crashes, slowRunEndsAt);
+        Assert.All(cases, one =>
+        {
+            var story = Story.Create(
+                Story.Definition("0 4 12 * * * | 0,10,20 5 12 * * *") with
+                {
+                    Misfire = MisfirePolicy.Default with { Policy = one.policy },
+                    Overlap = one.overlap,
+                    PauseAfterFailures = one.failures,
+                    Target = Target.AnyOneNode with { Nodes = null, Independent = true },
+                }
+            );
+            story.Nodes.Add(Story.Node("b", 3));
+            story.At(240).Plan().Finish(story.FirstAttempt(240), Outcome.Succeeded);
+            if (one.slowRunEndsAt < 296)
+                story.At(one.slowRunEndsAt).Finish(story.FirstAttempt(240, "b"), Outcome.Succeeded);
+            story.At(296).Plan();
+            if (!one.crashes)
+                story.DrainNode("a");
+            story.DisarmAll();
+            story.ActiveSince = Story.Noon.AddSeconds(400);
+            story.Nodes = [Story.Node("b", 3)];
+            story.Expected.Add(Story.Node("a", 1));
+            story.At(400).Plan().Finish(story.FirstAttempt(240, "b"), Outcome.Succeeded);
+
+            story.Nodes.Add(Story.Node("a", 2));
+            story.ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, Story.Node("a", 1).Incarnation, _ => false));
+            story.Plan();
+
+            double[] expected = one.policy switch
+            {
+                CatchUp.Skip => [],
+                CatchUp.Latest => [320],
+                _ => [300, 310, 320],
+            };
+            var pending = story.Job.Open.Where(open => open.Attempts.OnNode("a").Any(a => !a.IsFinished));
+            Assert.Equal(expected, pending.Select(open => Story.Seconds(open.Due)));
+        });
     }
 
     [Fact]
