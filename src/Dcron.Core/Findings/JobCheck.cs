@@ -61,6 +61,9 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
             log.AwaitSuccess();
         else if (job.IsProblemDetectionComplete)
             log.End(open => open.IsOngoing, now);
+        // Without a due run, nothing can hang. The advice to kill it must not outlast that, even after a failover.
+        else if (!hasMissed && job.UnfinishedExecutionIds.All(id => id.Due > now))
+            log.End(open => open is { IsOngoing: true, Reason: MissReason.Hung }, now);
     }
 
     private void CheckResults(DateTimeOffset seen)

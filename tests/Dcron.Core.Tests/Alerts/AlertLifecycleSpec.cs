@@ -312,6 +312,24 @@ public sealed class AlertLifecycleSpec
         );
     }
 
+    // The alert advises a kill, which would hit the next run.
+    [Fact]
+    public void After_a_failover_a_blocked_job_recovers_as_soon_as_no_due_run_is_open()
+    {
+        var story = new AlertStory(Channel("c"));
+        var hung = ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon);
+        var armed = ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon.AddDays(1));
+        story.Job = story.Job! with
+        {
+            CurrentProblem = new JobProblem(MissReason.Hung, "it has not finished"),
+            UnfinishedExecutionIds = [hung, armed],
+        };
+        story.Play(".").Job = story.Job with { CurrentProblem = null, IsProblemDetectionComplete = false };
+        story.Play("..").Job = story.Job with { UnfinishedExecutionIds = [armed] };
+
+        Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play("S").Sent);
+    }
+
     [Fact]
     public void An_evaluation_timestamp_in_the_future_does_not_hide_later_failures()
     {
