@@ -197,7 +197,7 @@ public sealed class UplinkSpec : IAsyncDisposable
             TrustReport first = new("web", "", session, "", "", ""),
                 second = first with { Version = session + 1 };
             foreach (var report in (TrustReport[])[first, first, second])
-                actor.Tell(report);
+                actor.Tell(report, ActorRefs.NoSender);
 
             Assert.Equal(first, (await gateway.ReadAsync(cancel: timeout.Token)).Message);
             Assert.Equal(second, (await gateway.ReadAsync(cancel: timeout.Token)).Message);

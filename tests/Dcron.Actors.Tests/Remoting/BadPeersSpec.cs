@@ -36,9 +36,9 @@ public sealed class BadPeersSpec : TlsTest
         {
             var stranger = Start(credentials);
             stranger.Cluster.Join(first.Address);
-            await first.UntilRefusedAsync(why, () => stranger.SelectActor(first).Tell(new AskNodes()));
+            await first.UntilRefusedAsync(why, () => stranger.Send(first, new AskNodes()));
             await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () =>
-                first.SelectActor(stranger).Tell(new AskNodes())
+                first.Send(stranger, new AskNodes())
             );
             Assert.Empty(stranger.Received);
             await stranger.System.Terminate();
@@ -108,7 +108,7 @@ public sealed class BadPeersSpec : TlsTest
 
         var other = Start("web", "executor", there);
         await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () =>
-            first.SelectActor(dead).Tell(new AskNodes())
+            first.Send(dead, new AskNodes())
         );
         Assert.Empty(other.Received);
         await other.System.Terminate();

@@ -50,7 +50,7 @@ public sealed class ForgeriesSpec : TlsTest
 
         await honest.UntilRefusedAsync("Rejected node web (127.0.0.1): it has the role scheduler");
         await liar.UntilRefusedAsync("closed the connection without responding", () =>
-            liar.SelectActor(honest).Tell(new Departing())
+            liar.Send(honest, new Departing())
         );
     }
 
@@ -76,7 +76,7 @@ public sealed class ForgeriesSpec : TlsTest
             "proxy"
         );
         var mediator = DistributedPubSub.Get(first.System).Mediator;
-        mediator.Tell(new Put(first.Inbox));
+        mediator.Tell(new Put(first.Inbox), ActorRefs.NoSender);
         await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), Patience);
         await web.JoinAsync(first);
         var own = new Incarnation(web.Cluster.SelfUniqueAddress.Uid);
@@ -181,14 +181,14 @@ public sealed class ForgeriesSpec : TlsTest
             await joining.UntilAsync(
                 "it was turned away thrice",
                 () => joining.Received.OfType<DisassociatedEvent>().Count(e => e.RemoteAddress == other.Address) >= 3,
-                () => joining.SelectActor(other).Tell(new Departing())
+                () => joining.Send(other, new Departing())
             );
         }
 
         await joining.UntilAsync(
             "it knows",
             () => QuarantiningNodes().Any(),
-            () => joining.SelectActor(first).Tell(new Departing())
+            () => joining.Send(first, new Departing())
         );
         Assert.Equal([first.Address], QuarantiningNodes());
 

@@ -19,7 +19,7 @@ public sealed class TlsClusterSpec : TlsTest
         var api = Start("door", "api");
         TlsNode[] all = [first, executor, api];
         foreach (var node in all)
-            DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
+            DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox), ActorRefs.NoSender);
         await executor.JoinAsync(first);
         api.Cluster.JoinSeedNodes([executor.Address]);
 
@@ -40,7 +40,10 @@ public sealed class TlsClusterSpec : TlsTest
         await first.UntilAsync(
             "all have an update",
             () => all.All(node => node.Received.OfType<UpdateBatch>().Any()),
-            () => DistributedPubSub.Get(first.System).Mediator.Tell(new Publish("updates", new UpdateBatch([])))
+            () =>
+                DistributedPubSub
+                    .Get(first.System)
+                    .Mediator.Tell(new Publish("updates", new UpdateBatch([])), ActorRefs.NoSender)
         );
 
         await CoordinatedShutdown.Get(api.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
@@ -61,7 +64,7 @@ public sealed class TlsClusterSpec : TlsTest
             .Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i)))
             .ToList();
 
-        sent.ForEach(message => first.ResolveInbox(second).Tell(message));
+        sent.ForEach(message => first.ResolveInbox(second).Tell(message, ActorRefs.NoSender));
 
         await second.UntilAsync("all are there", () => second.Received.Count == sent.Count);
         Assert.True(second.Received.SequenceEqual(sent));
@@ -72,7 +75,7 @@ public sealed class TlsClusterSpec : TlsTest
     {
         var first = Start("first", "scheduler");
         var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
-        await first.UntilRefusedAsync("expired", () => late.SelectActor(first).Tell(new Departing()));
+        await first.UntilRefusedAsync("expired", () => late.Send(first, new Departing()));
 
         late.Trust.ReplaceCredentials(IssueCredentials("late", "executor"));
         await late.PingAsync(first);
@@ -104,10 +107,10 @@ public sealed class TlsClusterSpec : TlsTest
         first.Trust.ReplaceCredentials(before with { Cluster = before.Cluster with { Nodes = [entry] } });
 
         await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () =>
-            revoked.SelectActor(first).Tell(new AskNodes())
+            revoked.Send(first, new AskNodes())
         );
         await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () =>
-            first.SelectActor(revoked).Tell(new AskNodes())
+            first.Send(revoked, new AskNodes())
         );
         await revoked.UntilRefusedAsync("Node first (127.0.0.1) closed the connection without responding");
         await other.PingAsync(first);

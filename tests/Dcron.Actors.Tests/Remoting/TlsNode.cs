@@ -73,6 +73,9 @@ internal sealed class TlsNode
     public ActorSelection SelectActor(TlsNode other, string path = "user/inbox") =>
         System.ActorSelection($"{other.Address}/{path}");
 
+    /// <summary>Names the sender, because a pool thread can still hold the implicit sender of another test.</summary>
+    public void Send(TlsNode other, object message) => SelectActor(other).Tell(message, Inbox);
+
     /// <summary>Resolves a direct reference to the other node's inbox, so that messages are not wrapped in an actor
     /// selection.</summary>
     public IActorRef ResolveInbox(TlsNode other) =>
