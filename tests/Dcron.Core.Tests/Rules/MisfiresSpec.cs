@@ -302,6 +302,27 @@ public sealed class MisfiresSpec
         Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts()));
     }
 
+    // The first run ends before the third is due, so only the second holds the third back.
+    [Fact]
+    public void A_run_behind_a_queued_run_keeps_its_turn_through_a_shutdown()
+    {
+        var story = Story.Create(
+            Story.Definition("1-3 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+            }
+        );
+        story.At(60).Plan().MarkStarted(story.FirstAttempt(60));
+        story.At(110).Plan().At(170).Plan().DrainNode("a");
+        story.DisarmAll();
+        story.At(175).Finish(story.FirstAttempt(60), Outcome.Succeeded);
+
+        RestartAt(story, 5000);
+
+        Assert.Equal([120, 180], story.OpenDueTimes);
+    }
+
     [Fact]
     public void A_run_that_loses_its_node_after_a_failover_moves_however_late_it_is()
     {
