@@ -110,14 +110,24 @@ public static class Misfires
             : OverlapRules.GetExecutorOverlapPolicy(definition, open) == OverlapPolicy.Queue;
         if (!mayHaveWaited)
             return false;
-        if (job.Open.Any(earlier => earlier.Due < open.Due && HasBegun(earlier)))
-            return true;
         // Attempts that a shutdown has disarmed are still queued behind the first of them.
-        var since = attempt.Phase == AttemptPhase.Unplaced ? job.Open.Min(other => other.Due) : attempt.StartAt;
-        return definition.Overlap == OverlapPolicy.Queue && HasRunEndedAfter(job, since);
+        var since =
+            attempt.Phase == AttemptPhase.Unplaced
+                ? job
+                    .Open.SelectMany(GetRivals)
+                    .Where(one => one.Phase == AttemptPhase.Unplaced)
+                    .Min(one => one.StartAt)
+                : attempt.StartAt;
+        // An ended execution no longer tells which node ran late, and a queued run must not be lost.
+        return job.Open.Where(earlier => earlier.Due < open.Due).SelectMany(GetRivals).Any(WasAhead)
+            || (definition.Overlap == OverlapPolicy.Queue && HasRunEndedAfter(job, since));
 
-        bool HasBegun(OpenExecution earlier) =>
-            OverlapRules.GetRivals(job, earlier, attempt.Id.Node).Any(rival => rival.HasBegun);
+        IEnumerable<OpenAttempt> GetRivals(OpenExecution other) => OverlapRules.GetRivals(job, other, attempt.Id.Node);
+
+        bool WasAhead(OpenAttempt rival) =>
+            rival.Result is { } result
+                ? rival.HasBegun && result.FinishedAt > since
+                : rival.HasBegun || rival.Id.Number > 1;
     }
 
     private static bool HasRunEndedAfter(JobState job, DateTimeOffset time) =>

@@ -493,6 +493,37 @@ public sealed class MisfiresSpec
         Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts(), id => id.Node == "a"));
     }
 
+    // Node a ends its first run while it shuts down, before or after the second is due. Node b is still running.
+    [Theory]
+    [InlineData(598, Outcome.Succeeded, false)]
+    [InlineData(605, Outcome.Succeeded, true)]
+    [InlineData(598, Outcome.Failed, true)]
+    public void An_independent_node_has_a_queue_only_if_its_own_run_was_still_ahead(
+        int endsAt,
+        Outcome outcome,
+        bool runs
+    )
+    {
+        var story = Story.Create(
+            Story.Definition("5,10 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = OverlapPolicy.Queue,
+                Retry = RetryPolicy.None with { Attempts = 2 },
+                Target = Target.AnyOneNode with { Nodes = null, Independent = true },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
+        story.At(590).Plan().At(595).DrainNode("a");
+        story.At(endsAt).Finish(story.FirstAttempt(300), outcome);
+
+        RestartAt(story, 5000);
+
+        var second = story.Job.Open.Single(open => Story.Seconds(open.Due) == 600);
+        Assert.Equal(runs, second.Attempts.OnNode("a").Any(attempt => !attempt.IsFinished));
+    }
+
     [Theory]
     [InlineData("0,10 5 12 * * *", CatchUp.Latest, 365, new[] { 300.0, 310 })]
     [InlineData("0,10 5 12 * * *", CatchUp.Latest, 380, new[] { 310.0 })]
