@@ -167,6 +167,7 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
             DurationStatistics = durations,
             CurrentProblem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
             IsProblemDetectionComplete = partition.OutcomeMonitor.IsWarmUpOver,
+            IsHangRuledOut = partition.OutcomeMonitor.IsHangRuledOutDuringWarmUp(job, now),
             RunTimings = needsRuns ? [.. GetOpenRunTimes(job, partition, now)] : [],
         };
     }

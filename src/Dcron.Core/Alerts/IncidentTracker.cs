@@ -56,10 +56,10 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
 
     public void MarkSeen(DateTimeOffset at) => State = State with { Seen = at };
 
-    public void AwaitSuccess()
+    public void AwaitSuccess(Func<IOpenFinding, bool> isOver)
     {
-        State = State with { Closed = State.Closed.RemoveAll(closed => closed.IsOngoing) };
-        if (State.FindFiringAlert(AlertKind.Skipped) is { IsOngoing: true } open)
+        State = State with { Closed = State.Closed.RemoveAll(closed => isOver(closed)) };
+        if (State.FindFiringAlert(AlertKind.Skipped) is { } open && isOver(open))
             Replace(open, open with { IsOngoing = false });
     }
 

@@ -15,7 +15,7 @@ internal interface IFindingLog
     void Withdraw(Func<IOpenFinding, bool> isObsolete, string why);
 
     /// <summary>Makes an ongoing problem end with the next success instead.</summary>
-    void AwaitSuccess();
+    void AwaitSuccess(Func<IOpenFinding, bool> isOver);
 
     /// <summary>Records that the results up to this time need no finding.</summary>
     void MarkSeen(DateTimeOffset at);

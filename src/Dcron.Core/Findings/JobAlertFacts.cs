@@ -43,6 +43,9 @@ public sealed record JobAlertFacts(
     /// <summary>False shortly after a failover, when an ongoing problem may not be detected yet.</summary>
     public bool IsProblemDetectionComplete { get; init; } = true;
 
+    /// <summary>Whether no run can be hung, although problem detection is not complete.</summary>
+    public bool IsHangRuledOut { get; init; }
+
     public ImmutableArray<string> DownstreamJobs { get; init; } = [];
 
     /// <summary>Failures since the last evaluation, which may be missing from <see cref="LastOutcomes"/>.</summary>

@@ -57,13 +57,15 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
             Report(JobFindings.FromProblem(job.Name, problem) with { Since = now });
         else if (job.IsPaused)
             log.Withdraw(open => open.IsOngoing, "the job was paused");
-        else if (job.IsProblemDetectionComplete && hasMissed)
-            log.AwaitSuccess();
-        else if (job.IsProblemDetectionComplete)
-            log.End(open => open.IsOngoing, now);
-        // Without a due run, nothing can hang. The advice to kill it must not outlast that, even after a failover.
-        else if (!hasMissed && job.UnfinishedExecutionIds.All(id => id.Due > now))
-            log.End(open => open is { IsOngoing: true, Reason: MissReason.Hung }, now);
+        else if (hasMissed)
+            log.AwaitSuccess(IsOver);
+        else
+            log.End(IsOver, now);
+
+        // The advice to kill a hung run must not outlast that run, or it would hit the next one.
+        bool IsOver(IOpenFinding open) =>
+            open.IsOngoing
+            && (job.IsProblemDetectionComplete || (open.Reason == MissReason.Hung && job.IsHangRuledOut));
     }
 
     private void CheckResults(DateTimeOffset seen)

@@ -62,6 +62,36 @@ public sealed class AlertFactsReaderSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
+    public async Task A_new_scheduler_rules_out_a_hang_once_the_node_has_reported_the_end_of_the_run()
+    {
+        var partition = await StartAsync();
+        ConnectNode1(partition);
+        await PutAsync(partition, Job("a", "* * * * *") with { Overlap = OverlapPolicy.Skip });
+        var hung = await RunAsync(partition, "hung");
+        SendReports(partition, new Report.Started(hung, Noon));
+        await AdvanceToAsync(partition, Noon.AddSeconds(200));
+
+        partition = await FailOverAsync(partition);
+        var facts = new AlertFactsReader([partition], Until.Patience);
+        Assert.False(await IsRuledOutAsync());
+
+        ConnectNode1(partition);
+        SendReports(partition, new Report.Started(hung, Noon));
+        Assert.False(await IsRuledOutAsync());
+
+        SendReports(partition, Finished(hung, Outcome.Succeeded, Clock.GetUtcNow()));
+        await FindAsync(partition, "a");
+        SendReports(partition, new Report.Started(await RunAsync(partition, "next"), Clock.GetUtcNow()));
+        Assert.True(await IsRuledOutAsync());
+
+        async Task<bool> IsRuledOutAsync()
+        {
+            await FindAsync(partition, "a");
+            return (await facts.ReadAsync([Name], Cancel))[Name].IsHangRuledOut;
+        }
+    }
+
+    [Fact]
     public async Task A_job_view_omits_alerts_of_an_earlier_job_with_the_same_name()
     {
         var partition = await StartAsync();

@@ -313,21 +313,39 @@ public sealed class AlertLifecycleSpec
     }
 
     // The alert advises a kill, which would hit the next run.
-    [Fact]
-    public void After_a_failover_a_blocked_job_recovers_as_soon_as_no_due_run_is_open()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_failover_only_a_hung_job_recovers_as_soon_as_a_hang_is_ruled_out(bool wasHung)
     {
         var story = new AlertStory(Channel("c"));
-        var hung = ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon);
-        var armed = ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon.AddDays(1));
-        story.Job = story.Job! with
-        {
-            CurrentProblem = new JobProblem(MissReason.Hung, "it has not finished"),
-            UnfinishedExecutionIds = [hung, armed],
-        };
+        var problem = new JobProblem(wasHung ? MissReason.Hung : MissReason.NotStarted, "it is stuck");
+        story.Job = story.Job! with { CurrentProblem = problem };
         story.Play(".").Job = story.Job with { CurrentProblem = null, IsProblemDetectionComplete = false };
-        story.Play("..").Job = story.Job with { UnfinishedExecutionIds = [armed] };
+        story.Play("..").Job = story.Job with { IsHangRuledOut = true };
 
-        Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play("S").Sent);
+        string[] recovery = wasHung ? ["4 c: j recovered"] : [];
+        Assert.Equal(["1 c: j is not running", .. recovery], story.Play("S").Sent);
+    }
+
+    [Fact]
+    public void After_a_failover_a_misfire_replaces_the_advice_to_kill_a_run_that_has_ended()
+    {
+        var story = new AlertStory(Channel("c"));
+        story.Job = story.Job! with { CurrentProblem = new JobProblem(MissReason.Hung, "it has not finished") };
+        story.Play(".");
+        var due = ExecutionId.Scheduled(JobId.Parse("j"), story.Now);
+        story.Job = story.Job with
+        {
+            CurrentProblem = null,
+            IsProblemDetectionComplete = false,
+            IsHangRuledOut = true,
+            LastOutcomes = [new LastOutcome(due, Outcome.Skipped, "misfire: it was too late", story.Now.AddSeconds(1))],
+        };
+
+        var latest = story.Play(".").Messages[^1].Alerts[0];
+
+        Assert.Equal((AlertKind.Skipped, MissReason.Misfire), (latest.Kind, latest.Reason));
     }
 
     [Fact]

@@ -39,6 +39,18 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return DetectProblem(job);
     }
 
+    /// <summary>A hung run is detected at once, as soon as its node has reported to this scheduler.</summary>
+    public bool IsHangRuledOutDuringWarmUp(JobState job, DateTimeOffset now)
+    {
+        if (IsWarmUpOver)
+            return false;
+        Now = now;
+        var placed = job
+            .Open.SelectMany(open => open.Attempts)
+            .Where(one => one.Phase is AttemptPhase.Armed or AttemptPhase.Revoking);
+        return placed.All(one => IsNodeActive(one.Id.Node)) && DetectProblem(job) is null;
+    }
+
     /// <summary>Returns all current misses, confirmed or not, as in <see cref="WorkSample.MissedRuns"/>.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> ScanForMisses(DateTimeOffset now)
     {
