@@ -8,6 +8,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
@@ -82,6 +83,9 @@ public sealed class AlertFactsReaderSpec(ITestOutputHelper output) : PartitionTe
         SendReports(partition, Finished(hung, Outcome.Succeeded, Clock.GetUtcNow()));
         await FindAsync(partition, "a");
         SendReports(partition, new Report.Started(await RunAsync(partition, "next"), Clock.GetUtcNow()));
+        Assert.True(await IsRuledOutAsync());
+
+        partition.Tell(Drains.None.With(new Drain("n1", "new disk", "ada", Noon)));
         Assert.True(await IsRuledOutAsync());
 
         async Task<bool> IsRuledOutAsync()

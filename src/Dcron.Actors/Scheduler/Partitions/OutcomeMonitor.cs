@@ -48,7 +48,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         var placed = job
             .Open.SelectMany(open => open.Attempts)
             .Where(one => one.Phase is AttemptPhase.Armed or AttemptPhase.Revoking);
-        return placed.All(one => IsNodeActive(one.Id.Node)) && DetectProblem(job) is null;
+        var nodes = partition.Nodes;
+        return placed.All(one => nodes.ContainsProcess(one.On) || nodes.HasSuccessor(one.On))
+            && DetectProblem(job) is null;
     }
 
     /// <summary>Returns all current misses, confirmed or not, as in <see cref="WorkSample.MissedRuns"/>.</summary>
