@@ -379,6 +379,8 @@ internal static partial class WireMapper
         };
         if (attempt.PlannedAt is { } planned)
             proto.PlannedAt = ToMillis(planned);
+        if (attempt.QueuedUntil is { } queued)
+            proto.QueuedUntil = ToMillis(queued);
         return proto;
     }
 
@@ -392,5 +394,6 @@ internal static partial class WireMapper
         )
         {
             PlannedAt = ToInstant(attempt.HasPlannedAt, attempt.PlannedAt),
+            QueuedUntil = ToInstant(attempt.HasQueuedUntil, attempt.QueuedUntil),
         };
 }

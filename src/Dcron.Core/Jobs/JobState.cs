@@ -433,9 +433,13 @@ public sealed record JobState
         var isOrphan = BelongsToDeletedJob(open);
         var mayHaveStarted = e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost };
         var attempt = GetAttempt(e.Attempt) with { Phase = AttemptPhase.Ended, Result = e.Result };
+        var hasQueue = Definition.Target.Independent && (attempt.HasBegun || e.Attempt.Number > 1);
+        var marked = hasQueue
+            ? NodeQueues.RecordRunEnd(this, e.Attempt.Node, Instants.Earlier(e.Result.FinishedAt, e.At))
+            : this;
         var next = this with
         {
-            Open = ReplaceOpenAttempt(attempt),
+            Open = marked.ReplaceOpenAttempt(attempt),
             Counters = isOrphan ? Counters : Counters.Add(e.Result),
             RepairedNodeNames = isOrphan ? RepairedNodeNames : RepairedNodes.Apply(this, open, e),
             FailuresByNode = isOrphan ? FailuresByNode : NodeFailures.Apply(this, open, e),

@@ -107,12 +107,20 @@ public sealed record OpenAttempt(
 )
 {
     private readonly CompactInstant plannedAt;
+    private readonly CompactInstant queuedUntil;
 
     /// <summary>When the scheduler chose the attempt's node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt
     {
         get => plannedAt.Value;
         init => plannedAt = new(value);
+    }
+
+    /// <summary>The end of the latest run that kept this attempt waiting on an independent node, if any.</summary>
+    public DateTimeOffset? QueuedUntil
+    {
+        get => queuedUntil.Value;
+        init => queuedUntil = new(value);
     }
 
     public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;

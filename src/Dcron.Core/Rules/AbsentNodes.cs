@@ -84,7 +84,7 @@ internal static class AbsentNodes
                 isAwaited
                 && !isInTheWay
                 && decision.Now < GetDeadline(job, context, open, attempt, hasNoNode)
-                && !IsSuperseded(job, open, attempt, decision.Now)
+                && !IsSuperseded(job, context, open, attempt)
             )
                 continue;
             var reason =
@@ -115,8 +115,11 @@ internal static class AbsentNodes
         bool hasNoNode
     )
     {
+        // A queued attempt begins to wait for its node only when the run ahead of it has ended.
+        if (NodeQueues.IsQueued(job, attempt))
+            return DateTimeOffset.MaxValue;
         var target = NodeGroups.GetAwaitedTarget(job, open);
-        var from = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+        var from = Instants.Later(attempt.StartAt, attempt.QueuedUntil ?? attempt.PlannedAt ?? attempt.StartAt);
         var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open, from);
         if (hasNoNode && !target.Independent && open.Overrides is { Nodes.IsEmpty: false })
         {
@@ -132,11 +135,17 @@ internal static class AbsentNodes
         // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.
         if (!context.GetDependents(job.Name).IsEmpty)
             wait = target.Wait;
-        if (attempt.Id.Number == 1)
+        if (attempt is { Id.Number: 1, QueuedUntil: null })
             return from + (wait ?? TimeSpan.Zero);
-        return context.GetNodeWaitStart(target with { AllowedNodes = [attempt.Id.Node] }, from)
-            + (wait ?? context.DefaultNodeWaitTimeout);
+        return GetOwnNodeWaitStart(context, target, attempt, from) + (wait ?? context.DefaultNodeWaitTimeout);
     }
+
+    private static DateTimeOffset GetOwnNodeWaitStart(
+        PlanningContext context,
+        Target target,
+        OpenAttempt attempt,
+        DateTimeOffset from
+    ) => context.GetNodeWaitStart(target with { AllowedNodes = [attempt.Id.Node] }, from);
 
     private static TimeSpan? GetMisfireAllowance(JobDefinition job, OpenExecution open, DateTimeOffset from)
     {
@@ -185,17 +194,26 @@ internal static class AbsentNodes
     }
 
     // Later due times replace this one if the misfire policy runs only one, or if too many wait for the node.
-    private static bool IsSuperseded(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
+    private static bool IsSuperseded(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
     {
         var runsOnlyLatest =
             FollowsMisfirePolicy(open)
-            && job.Definition is { Target.Independent: true, Misfire.Policy: not CatchUp.All };
+            && job.Definition is { Target.Independent: true, Misfire.Policy: not CatchUp.All }
+            && IsMissed();
         var max = runsOnlyLatest ? 1 : NodeGroups.GetMaxBacklog(open);
         return job.Open.Length > max && job.Open.Count(IsLaterAndDue) >= max;
+
+        // A queued run was not missed, and a retry gets the wait of any other job's retry.
+        bool IsMissed() =>
+            attempt.Id.Number == 1
+                ? !NodeQueues.WasQueued(job, attempt)
+                : context.Now
+                    >= GetOwnNodeWaitStart(context, NodeGroups.GetAwaitedTarget(job, open), attempt, attempt.StartAt)
+                        + PendingPlacement.GetNodeWaitTimeout(job, context);
 
         bool IsLaterAndDue(OpenExecution other) =>
             other.Due > open.Due
             && (other.IsScheduled || !runsOnlyLatest)
-            && other.FindAttempt(new(other.Id, attempt.Id.Node, 1))?.StartAt <= now;
+            && other.FindAttempt(new(other.Id, attempt.Id.Node, 1))?.StartAt <= context.Now;
     }
 }

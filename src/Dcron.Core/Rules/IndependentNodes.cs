@@ -11,7 +11,10 @@ internal static class IndependentNodes
     /// <summary>Whether a new execution can be armed on the node at once.</summary>
     public static bool IsFree(JobState job, string node) =>
         !(NodeFailures.GetRemaining(job, node) <= 0)
-        && (GetMaxConcurrentRuns(job, node) is not { } room || GetUnfinished(job, node).Count() < room);
+        && (
+            NodeQueues.GetMaxConcurrentRuns(job, node) is not { } room
+            || NodeQueues.GetUnfinished(job, node).Count() < room
+        );
 
     /// <summary>An attempt on the same node that must finish first, if any.</summary>
     public static OpenAttempt? FindBlocker(JobState job, OpenExecution open, AttemptId attempt)
@@ -20,7 +23,7 @@ internal static class IndependentNodes
             return null;
         if (attempt.Number > 1 && job.Definition.Overlap == OverlapPolicy.Allow)
             return null;
-        return GetMaxConcurrentRuns(job, attempt.Node) is { } room
+        return NodeQueues.GetMaxConcurrentRuns(job, attempt.Node) is { } room
             ? GetAttemptsAhead(job, attempt).ElementAtOrDefault(room - 1)
             : null;
     }
@@ -70,21 +73,12 @@ internal static class IndependentNodes
     private static bool IsDue(OpenAttempt attempt, DateTimeOffset now) =>
         attempt.Id.Number > 1 || attempt.StartAt <= now;
 
-    // As in FailureGuard, no more executions run at once than may still fail.
-    private static int? GetMaxConcurrentRuns(JobState job, string node)
-    {
-        if (job.Definition.Overlap != OverlapPolicy.Allow)
-            return 1;
-        return NodeFailures.GetRemaining(job, node) is { } remaining ? Math.Max(1, remaining) : null;
-    }
-
-    private static IEnumerable<OpenAttempt> GetUnfinished(JobState job, string node) =>
-        job.Open.SelectMany(open => open.Attempts.OnNode(node)).Where(attempt => !attempt.IsFinished);
-
     // A node's order: placed attempts, then retries, then first attempts.
     private static IEnumerable<OpenAttempt> GetAttemptsAhead(JobState job, AttemptId own)
     {
-        return GetUnfinished(job, own.Node).Where(other => other.Id.Execution != own.Execution && IsAhead(other));
+        return NodeQueues
+            .GetUnfinished(job, own.Node)
+            .Where(other => other.Id.Execution != own.Execution && IsAhead(other));
 
         bool IsAhead(OpenAttempt other)
         {

@@ -55,12 +55,17 @@ public static class Misfires
             PendingPlacement.Skip(decision, id, reason);
 
         // What loses its node later was not waiting because of the outage. A node that stays away from its group's run
-        // is skipped as absent instead.
-        bool IsDecidedNow(OpenExecution open, OpenAttempt attempt) =>
-            open.Attempts.HasBegun && NodeGroups.IsBoundToNode(job, open, attempt.Id)
-                ? AbsentNodes.MayStillReport(context, attempt)
-                    && NodeGroups.FindEligibleNode(job, context, attempt.Id.Node) is not null
+        // is skipped as absent instead. An independent node follows the policy whenever it returns.
+        bool IsDecidedNow(OpenExecution open, OpenAttempt attempt)
+        {
+            var isBound = NodeGroups.IsBoundToNode(job, open, attempt.Id);
+            var hasReturned = isBound && NodeGroups.FindEligibleNode(job, context, attempt.Id.Node) is not null;
+            if (hasReturned && job.Definition.Target.Independent)
+                return true;
+            return open.Attempts.HasBegun && isBound
+                ? hasReturned && AbsentNodes.MayStillReport(context, attempt)
                 : decision.Now - outageEnd <= FirstPlanningPeriod;
+        }
     }
 
     /// <summary>Whether the policy skips an attempt that was planned, but had not started by <paramref name="at"/>.
@@ -101,28 +106,17 @@ public static class Misfires
     // The time of a crash is unknown, so a run that it interrupted counts as running until its node reports an end.
     private static bool WasQueued(JobState job, OpenExecution open, OpenAttempt attempt)
     {
-        var definition = job.Definition;
-        // An independent node is given an attempt only when its turn has come.
-        var mayHaveWaited = definition.Target.Independent
-            ? attempt.On == default
-                && definition
-                    is not ({ Overlap: OverlapPolicy.Skip } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
-            : OverlapRules.GetExecutorOverlapPolicy(definition, open) == OverlapPolicy.Queue;
-        if (!mayHaveWaited)
+        if (job.Definition.Target.Independent)
+            return NodeQueues.WasQueued(job, attempt);
+        if (OverlapRules.GetExecutorOverlapPolicy(job.Definition, open) != OverlapPolicy.Queue)
             return false;
         // Attempts that a shutdown has disarmed are still queued behind the first of them.
         var since =
             attempt.Phase == AttemptPhase.Unplaced
-                ? job
-                    .Open.SelectMany(GetRivals)
-                    .Where(one => one.Phase == AttemptPhase.Unplaced)
-                    .Min(one => one.StartAt)
+                ? job.Open.SelectMany(other => other.Attempts.Unplaced).Min(one => one.StartAt)
                 : attempt.StartAt;
-        // An ended execution no longer tells which node ran late, and a queued run must not be lost.
-        return job.Open.Where(earlier => earlier.Due < open.Due).SelectMany(GetRivals).Any(WasAhead)
-            || (definition.Overlap == OverlapPolicy.Queue && HasRunEndedAfter(job, since));
-
-        IEnumerable<OpenAttempt> GetRivals(OpenExecution other) => OverlapRules.GetRivals(job, other, attempt.Id.Node);
+        return job.Open.Where(earlier => earlier.Due < open.Due).SelectMany(earlier => earlier.Attempts).Any(WasAhead)
+            || HasRunEndedAfter(job, since);
 
         bool WasAhead(OpenAttempt rival) =>
             rival.Result is { } result

@@ -33,6 +33,21 @@ internal static class GroupSamples
                 }
             ),
             (
+                "js.queued",
+                NewJobState with
+                {
+                    Open =
+                    [
+                        new OpenExecution(
+                            ScheduledRun,
+                            Trigger.Schedule,
+                            1,
+                            [new(FirstAttempt, default, Noon, AttemptPhase.Unplaced, null) { QueuedUntil = Noon }]
+                        ),
+                    ],
+                }
+            ),
+            (
                 "js.repaired",
                 NewJobState with
                 {

@@ -78,6 +78,99 @@ public sealed class IndependentNodesSpec
         Assert.Equal((armed, skipped), (story.Armed(), story.Skipped("absent")));
     }
 
+    // The queue is older than the misfire window.
+    [Theory]
+    [InlineData(OverlapPolicy.Queue, CatchUp.Latest, true)]
+    [InlineData(OverlapPolicy.Queue, CatchUp.Latest, false)]
+    [InlineData(OverlapPolicy.Queue, CatchUp.Skip, true)]
+    [InlineData(OverlapPolicy.Queue, CatchUp.Skip, false)]
+    [InlineData(OverlapPolicy.Allow, CatchUp.Skip, false)]
+    public void A_node_keeps_its_queue_through_a_restart(OverlapPolicy overlap, CatchUp policy, bool crashes)
+    {
+        var story = StartWithQueueOnC(
+            Job with
+            {
+                Overlap = overlap,
+                PauseAfterFailures = overlap == OverlapPolicy.Allow ? 1 : 0,
+                Misfire = new(policy, TimeSpan.FromMinutes(1)),
+            }
+        );
+        if (crashes)
+            story.RemoveNode("c");
+        else
+            story.Nodes.RemoveAll(node => node.Name == "c");
+        story.At(270).End("c");
+        story.At(300).End("ab");
+
+        story.At(305).Return("c");
+        foreach (var due in new[] { 120, 180, 240, 300 })
+        {
+            Assert.Equal($"c{due}", story.Armed());
+            story.End("c");
+        }
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Latest, "c300 c360 c420 c480", "c120")]
+    [InlineData(CatchUp.Skip, "c120 c180 c240 c300 c360 c420 c480", "c540")]
+    public void The_queue_of_an_absent_node_does_not_grow_or_wait_forever(CatchUp policy, string skipped, string armed)
+    {
+        var story = StartWithQueueOnC(
+            Job with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Misfire = new(policy, TimeSpan.FromHours(1)),
+            }
+        );
+        story.RemoveNode("c");
+        for (var t = 300; t <= 540; t += 60)
+            story.At(t).End("ab");
+
+        story.At(545).Return("c");
+
+        Assert.Equal((skipped, armed), (story.Skipped("absent"), story.Armed()));
+    }
+
+    [Theory]
+    [InlineData(null, 8, 2)]
+    [InlineData(null, 12, 1)]
+    [InlineData(40, 30, 2)]
+    public void The_rerun_of_a_lost_attempt_waits_for_its_node_although_later_runs_are_due(
+        int? waitSeconds,
+        int awaySeconds,
+        int armedNumber
+    )
+    {
+        var story = StartWithQueueOnC(
+            Job with
+            {
+                Overlap = OverlapPolicy.Queue,
+                OnLost = OnLost.Rerun,
+                Target = Job.Target with { Wait = waitSeconds is { } wait ? TimeSpan.FromSeconds(wait) : null },
+            }
+        );
+        story.RemoveNode("c");
+
+        story.At(250 + awaySeconds).Plan().Return("c");
+
+        Assert.Equal(armedNumber, Assert.Single(story.ArmedAttempts()).Number);
+    }
+
+    [Fact]
+    public void A_queue_outlasts_the_retry_that_it_waited_for()
+    {
+        var retry = OneRetry with { Delay = TimeSpan.FromSeconds(200) };
+        var story = Start(Job with { Overlap = OverlapPolicy.Queue, Retry = retry });
+        story.At(60).End("c", Outcome.Failed);
+        for (var t = 60; t <= 240; t += 60)
+            story.At(t).End("ab");
+        story.RemoveNode("c");
+
+        story.At(280).Plan().Return("c");
+
+        Assert.Equal(("c60", "c120"), (story.Skipped("absent"), story.Armed()));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -148,5 +241,15 @@ public sealed class IndependentNodesSpec
         story.Return("c");
 
         Assert.Equal(armed, story.Armed());
+    }
+
+    // At 250 s, node c still runs the due time 60, and three more wait behind it.
+    private static Story StartWithQueueOnC(JobDefinition job)
+    {
+        var story = Start(job);
+        for (var t = 60; t <= 240; t += 60)
+            story.At(t).End("ab");
+        story.MarkStarted(story.FirstAttempt(60, "c"));
+        return story.At(250);
     }
 }

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -493,35 +494,51 @@ public sealed class MisfiresSpec
         Assert.Equal(story.FirstAttempt(600), Assert.Single(story.ArmedAttempts(), id => id.Node == "a"));
     }
 
-    // Node a ends its first run while it shuts down, before or after the second is due. Node b is still running.
-    [Theory]
-    [InlineData(598, Outcome.Succeeded, false)]
-    [InlineData(605, Outcome.Succeeded, true)]
-    [InlineData(598, Outcome.Failed, true)]
+    public static TheoryData<OverlapPolicy, int, int?, bool> OwnEndCases =>
+        [
+            .. from overlap in new[] { OverlapPolicy.Queue, OverlapPolicy.Allow, OverlapPolicy.Replace }
+            from endsAt in new[] { 598, 605 }
+            from otherEndsAt in new int?[] { null, 597, 606 }
+            from isReportedLate in new[] { false, true }
+            select (overlap, endsAt, otherEndsAt, isReportedLate),
+        ];
+
+    // Node a ends its first run while it shuts down, before or after the second is due at 600.
+    [Theory, MemberData(nameof(OwnEndCases))]
     public void An_independent_node_has_a_queue_only_if_its_own_run_was_still_ahead(
+        OverlapPolicy overlap,
         int endsAt,
-        Outcome outcome,
-        bool runs
+        int? otherEndsAt,
+        bool isReportedLate
     )
     {
-        var story = Story.Create(
-            Story.Definition("5,10 12 * * *") with
-            {
-                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
-                Overlap = OverlapPolicy.Queue,
-                Retry = RetryPolicy.None with { Attempts = 2 },
-                Target = Target.AnyOneNode with { Nodes = null, Independent = true },
-            }
-        );
-        story.Nodes.Add(Story.Node("b", 3));
-        story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
-        story.At(590).Plan().At(595).DrainNode("a");
-        story.At(endsAt).Finish(story.FirstAttempt(300), outcome);
+        var story = StopIndependentNodeDuringItsRun(overlap, RetryPolicy.None);
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", story.Now, Story.Noon.AddSeconds(endsAt));
+        if (otherEndsAt < endsAt)
+            story.At(otherEndsAt.Value).Finish(story.FirstAttempt(300, "b"), Outcome.Succeeded);
+        if (!isReportedLate)
+            story.At(endsAt).FinishWith(story.FirstAttempt(300), result);
+        if (otherEndsAt > endsAt)
+            story.At(otherEndsAt.Value).Finish(story.FirstAttempt(300, "b"), Outcome.Succeeded);
 
         RestartAt(story, 5000);
+        if (isReportedLate)
+            story.At(5030).FinishWith(story.FirstAttempt(300), result);
 
-        var second = story.Job.Open.Single(open => Story.Seconds(open.Due) == 600);
-        Assert.Equal(runs, second.Attempts.OnNode("a").Any(attempt => !attempt.IsFinished));
+        var wasQueued = endsAt > 600 && overlap != OverlapPolicy.Replace;
+        Assert.Equal(wasQueued, story.ArmedAttempts().Contains(story.FirstAttempt(600)));
+    }
+
+    [Fact]
+    public void An_independent_node_keeps_the_run_that_waits_behind_its_retry()
+    {
+        var story = StopIndependentNodeDuringItsRun(OverlapPolicy.Queue, GroupStory.OneRetry);
+        story.At(598).Finish(story.FirstAttempt(300), Outcome.Failed);
+
+        RestartAt(story, 5000);
+        story.At(5001).Finish(story.FirstAttempt(300) with { Number = 2 }, Outcome.Succeeded);
+
+        Assert.Contains(story.FirstAttempt(600), story.ArmedAttempts());
     }
 
     [Theory]
@@ -867,6 +884,25 @@ public sealed class MisfiresSpec
         internal override string? Fault => IsZoneMissing ? "its time zone is not installed" : null;
 
         public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => inner.GetNextDueTime(after);
+    }
+
+    private static Story StopIndependentNodeDuringItsRun(OverlapPolicy overlap, RetryPolicy retry)
+    {
+        var story = Story.Create(
+            Story.Definition("5,10 12 * * *") with
+            {
+                Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                Overlap = overlap,
+                PauseAfterFailures = overlap == OverlapPolicy.Allow ? 1 : 0,
+                Retry = retry,
+                Target = Target.AnyOneNode with { Nodes = null, Independent = true },
+            }
+        );
+        story.Nodes.Add(Story.Node("b", 3));
+        story.At(300).Plan().MarkStarted(story.FirstAttempt(300));
+        story.At(590).Plan().At(595).DrainNode("a");
+        story.Expected.Add(Story.Node("a", 1));
+        return story;
     }
 
     private static void RestartAt(Story story, int seconds)
