@@ -38,13 +38,40 @@ internal static class AbsentNodes
         }
     }
 
-    /// <summary>Whether the execution has finished on every connected node.</summary>
+    /// <summary>While an independent node is away, its later due times count as queued behind the attempt that it
+    /// holds. If that attempt turns out to have ended before them, they were missed after all.</summary>
+    /// <param name="ended">The attempt as it was before its result.</param>
+    public static void SkipMisfiresBehind(Decision decision, OpenAttempt ended)
+    {
+        var context = decision.Context;
+        if (!decision.Job.Definition.Target.Independent || ended.Phase == AttemptPhase.Unplaced)
+            return;
+        var awayUntil = Targeting.FindNode(context.Nodes, ended.Id.Node) is { } node
+            ? node.AvailableSince
+            : context.Now;
+        if (!(ended.PlannedAt < awayUntil))
+            return;
+        var job = decision.Job;
+        var missed =
+            from open in job.Open
+            where open.IsScheduled
+            from attempt in open.Attempts.OnNode(ended.Id.Node)
+            where attempt is { Phase: AttemptPhase.Unplaced, Id.Number: 1 } && attempt.StartAt < awayUntil
+            where Misfires.IsMisfire(attempt.StartAt, context.Now) && !MayStillReport(context, attempt)
+            where !NodeQueues.WasQueued(job, attempt) && IsWaitOver(job, context, open, attempt, hasNoNode: false)
+            select attempt.Id;
+        foreach (var id in missed)
+            PendingPlacement.Skip(decision, id, StoredReason.FormatAbsent(id.Node));
+    }
+
+    /// <summary>Whether the execution has finished on every connected node, and is queued on none.</summary>
     public static bool AreAllThatIsLeft(JobState job, PlanningContext context, OpenExecution open) =>
         open.Attempts is { PlacedCount: 0, HasBegun: true }
         && open.Attempts.Unplaced.All(a =>
             NodeGroups.IsBoundToNode(job, open, a.Id)
             && NodeGroups.FindEligibleNode(job, context, a.Id.Node) is null
             && !MayStillReport(context, a)
+            && !NodeQueues.WasQueued(job, a)
         );
 
     /// <summary>Ends an execution for which <see cref="AreAllThatIsLeft"/> holds.</summary>
@@ -64,7 +91,7 @@ internal static class AbsentNodes
         );
 
         // In a rolling run, a node that restarts before its turn moves to the end of the queue.
-        if (context.Slots.HasConcurrencyLimit(job.Definition) && byPresence[true].Any(HasTurnAhead))
+        if (context.Slots.HasConcurrencyLimit(job.Definition) && IsStillRolling())
             return;
 
         // Without any node, the execution waits as that of any other job does, also for nodes that replace its own.
@@ -77,15 +104,10 @@ internal static class AbsentNodes
         foreach (var attempt in byPresence[false].Where(a => a.StartAt <= decision.Now))
         {
             var isAbsent = absent.Contains(attempt.Id.Node);
-            var isAwaited = isAbsent || hasNoNode || attempt.Id.Number > 1;
+            var isAwaited = isAbsent || hasNoNode || (attempt.Id.Number > 1 && !context.IsNodeRetired(attempt.Id.Node));
             if (MayStillReport(context, attempt))
                 continue;
-            if (
-                isAwaited
-                && !isInTheWay
-                && decision.Now < GetDeadline(job, context, open, attempt, hasNoNode)
-                && !IsSuperseded(job, context, open, attempt)
-            )
+            if (isAwaited && !isInTheWay && !IsWaitOver(job, context, open, attempt, hasNoNode))
                 continue;
             var reason =
                 isAbsent ? StoredReason.FormatAbsent(attempt.Id.Node)
@@ -93,6 +115,12 @@ internal static class AbsentNodes
                 : StoredReason.FormatLeftTarget(attempt.Id.Node);
             PendingPlacement.Skip(decision, attempt.Id, reason);
         }
+
+        // Where due times queue, the node may have been waiting for the slot that another node's run holds.
+        bool IsStillRolling() =>
+            target.Independent && job.Definition.Overlap == OverlapPolicy.Queue
+                ? open.Attempts.PlacedCount > 0 || byPresence[true].Any()
+                : byPresence[true].Any(HasTurnAhead);
 
         bool HasTurnAhead(OpenAttempt attempt) =>
             !target.Independent || IndependentNodes.FindBlocker(job, open, attempt.Id) is null;
@@ -106,6 +134,15 @@ internal static class AbsentNodes
             && context.Now < context.SchedulerActiveSince + context.DefaultNodeWaitTimeout
         )
         || (context.AreReportsMissing && context.Now < context.SchedulerActiveSince + ReconnectionPeriod);
+
+    private static bool IsWaitOver(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt,
+        bool hasNoNode
+    ) =>
+        context.Now >= GetDeadline(job, context, open, attempt, hasNoNode) || IsSuperseded(job, context, open, attempt);
 
     private static DateTimeOffset GetDeadline(
         JobState job,

@@ -12,10 +12,11 @@ public static class AttemptResultRules
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
     public static void FinishAttempt(Decision decision, AttemptId id, AttemptResult result)
     {
-        if (FindAttempt(decision.State, id) is not { IsFinished: false })
+        if (FindAttempt(decision.State, id) is not { IsFinished: false } attempt)
             return;
         result = CutOff.UpgradeLegacyResult(id, result);
         decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
+        AbsentNodes.SkipMisfiresBehind(decision, attempt);
         if (!TryPlanRetry(decision, id, result))
             EndExecutionIfFinished(decision, id.Execution);
     }

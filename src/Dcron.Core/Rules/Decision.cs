@@ -91,6 +91,9 @@ public sealed record PlanningContext(
     /// retired ones. One that is not in <see cref="Nodes"/> is absent. Their incarnations have no meaning.</summary>
     public IReadOnlyCollection<NodeInfo> ExpectedNodes { get; init; } = [];
 
+    /// <summary>Whether a node is known to be retired, so that nothing waits for it.</summary>
+    public Func<string, bool> IsNodeRetired { get; init; } = _ => false;
+
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> StoppedNodes { get; init; } = [];
 

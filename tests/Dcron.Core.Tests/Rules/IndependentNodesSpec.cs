@@ -156,6 +156,82 @@ public sealed class IndependentNodesSpec
         Assert.Equal(armedNumber, Assert.Single(story.ArmedAttempts()).Number);
     }
 
+    // Node c goes away with the attempt due at 60, and returns at 430 to report what became of it.
+    [Theory]
+    [InlineData(CatchUp.Skip, 70, "c420")]
+    [InlineData(CatchUp.Skip, null, "c420")]
+    [InlineData(CatchUp.Skip, 190, "c120 c180 c420")]
+    [InlineData(CatchUp.Latest, 70, "c420")]
+    [InlineData(CatchUp.All, 70, "c120 c180 c240 c300 c360 c420")]
+    public void Only_the_due_times_before_the_end_of_an_adopted_run_were_queued(CatchUp policy, int? endsAt, string ran)
+    {
+        var story = Start(Job with { Overlap = OverlapPolicy.Queue, Misfire = new(policy, TimeSpan.FromHours(1)) });
+        story.At(60).End("ab");
+        story.Nodes.RemoveAll(node => node.Name == "c");
+        for (var t = 120; t <= 420; t += 60)
+            story.At(t).End("ab");
+
+        story.At(430).Nodes.Add(Story.Node("c", 9) with { AvailableSince = story.Now });
+        story.FinishWith(
+            story.FirstAttempt(60, "c"),
+            endsAt is { } end
+                ? new(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end))
+                : new(Outcome.Skipped, null, "misfire: it was too late", null, story.Now)
+        );
+
+        List<string> started = [];
+        for (; story.Armed() is { Length: > 0 } next; story.End("c"))
+            started.Add(next);
+        Assert.Equal(ran, string.Join(' ', started));
+    }
+
+    [Fact]
+    public void A_node_that_restarts_keeps_the_runs_that_waited_for_a_slot()
+    {
+        var story = Start(Job with { Overlap = OverlapPolicy.Queue }, limit: 1, nodeCount: 2);
+        for (var t = 60; t <= 180; t += 60)
+            story.At(t).Plan().GrantSlots();
+        var waiting = story.Armed() == "a60" ? "b" : "a";
+        story.At(190).GrantSlots().RemoveNode(waiting);
+
+        story.At(195).Plan().Return(waiting);
+
+        Assert.Equal("", story.Skipped());
+    }
+
+    [Fact]
+    public void A_rerun_does_not_replace_a_run_that_is_queued_on_an_absent_node()
+    {
+        var story = StartWithQueueOnC(Job with { Overlap = OverlapPolicy.Queue });
+        story.RemoveNode("c");
+
+        var reply = story.Send(
+            new JobCommand.Run(story.Job.Name, "m1") { InPlaceOf = story.FirstAttempt(120).Execution }
+        );
+        story.Return("c");
+
+        Assert.IsType<JobReply.Refused>(reply);
+        Assert.Equal(("c120", ""), (story.Armed(), story.Skipped()));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_retry_does_not_wait_for_a_retired_node(bool independent)
+    {
+        var target = Job.Target with { Independent = independent, Wait = TimeSpan.FromMinutes(10) };
+        var story = Start(Job with { Retry = OneRetry, Target = target });
+        story.At(60).End("ab");
+        story.End("c", Outcome.Failed);
+        story.DrainNode("c");
+        story.DisarmAll();
+        Assert.Equal("", story.At(95).Plan().Skipped());
+
+        story.Retired.Add("c");
+
+        Assert.Equal("c60", story.Plan().Skipped());
+    }
+
     [Fact]
     public void A_queue_outlasts_the_retry_that_it_waited_for()
     {

@@ -30,6 +30,8 @@ internal sealed class Story
 
     public List<NodeInfo> Expected { get; init; } = [];
 
+    public HashSet<string> Retired { get; } = [];
+
     public DateTimeOffset ActiveSince { get; set; }
 
     public ImmutableArray<StoppedNode> Stopped { get; set; } = [];
@@ -232,6 +234,7 @@ internal sealed class Story
             HasAttemptStarted = started.Contains,
             Calendars = Calendars,
             ExpectedNodes = Expected,
+            IsNodeRetired = Retired.Contains,
             SchedulerActiveSince = ActiveSince,
             StoppedNodes = Stopped,
             PauseRules = Rules,

@@ -55,6 +55,8 @@ internal sealed class ExpectedNodes
     public bool IsRetired(string node) =>
         AreKnown && records!.GetValueOrDefault(node) is null or { State: NodeState.Retired };
 
+    public bool HasRetiredRecord(string node) => records?.GetValueOrDefault(node) is { State: NodeState.Retired };
+
     public bool HasLeftTarget(JobState job, string node) =>
         IsRetired(node)
         || (

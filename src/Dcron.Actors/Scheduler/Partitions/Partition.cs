@@ -145,6 +145,7 @@ internal sealed class Partition(
                 && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
             AreReportsMissing = Nodes.MissingLedgerCount > 0 || lacksRecords,
             ExpectedNodes = ExpectedNodes.All,
+            IsNodeRetired = ExpectedNodes.HasRetiredRecord,
             IsAwaitingExpectedNodes =
                 lacksRecords && !now.HasReachedDeadline(ActiveSince + NodeRecordTimeout, NodeRecordTimeout),
             HasAttemptStarted = IsAttemptStarted,
