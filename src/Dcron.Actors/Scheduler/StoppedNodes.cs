@@ -11,9 +11,9 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
     private readonly Dictionary<string, Stop> stopsByNodeName = new();
     private readonly Dictionary<Incarnation, string> namesOfStoppingProcesses = [];
 
-    /// <summary>The last computed list of stopped nodes, and the period in which it is valid. It is cached because the
-    /// partition needs it for every batch of scheduling decisions.</summary>
-    private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? cachedStoppedNodes;
+    /// <summary>The stopped nodes as last computed, and the period in which they are valid. They are cached because the
+    /// partition needs them for every batch of scheduling decisions.</summary>
+    private (Dictionary<string, StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? cachedStoppedNodes;
 
     public void MarkStopping(NodeInfo node, DateTimeOffset now)
     {
@@ -49,10 +49,10 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
         cachedStoppedNodes = null;
     }
 
-    public ImmutableArray<StoppedNode> GetStoppedNodes(DateTimeOffset now)
+    public IReadOnlyDictionary<string, StoppedNode> GetStoppedNodes(DateTimeOffset now)
     {
         if (stopsByNodeName.Count == 0)
-            return [];
+            return ImmutableDictionary<string, StoppedNode>.Empty;
         if (cachedStoppedNodes is { } last && now >= last.From && now <= last.Through)
             return last.Nodes;
         foreach (var (name, stop) in stopsByNodeName)
@@ -62,12 +62,12 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
             .Values.Select(s => s.ShutdownEndsAt > now ? now : s.ShutdownEndsAt + Retention)
             .DefaultIfEmpty(now)
             .Min();
-        var stopped = stopsByNodeName.Values.Select(s => new StoppedNode(
-            s.Node,
-            Instants.Earlier(now, s.ShutdownEndsAt)
-        ));
-        cachedStoppedNodes = ([.. stopped], now, through);
-        return cachedStoppedNodes.Value.Nodes;
+        var stopped = stopsByNodeName.Values.ToDictionary(
+            s => s.Node.Name,
+            s => new StoppedNode(s.Node, Instants.Earlier(now, s.ShutdownEndsAt))
+        );
+        cachedStoppedNodes = (stopped, now, through);
+        return stopped;
     }
 
     private sealed record Stop(NodeInfo Node, DateTimeOffset ShutdownEndsAt);

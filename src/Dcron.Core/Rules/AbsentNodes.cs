@@ -58,7 +58,7 @@ internal static class AbsentNodes
             from attempt in open.Attempts.OnNode(ended.Id.Node)
             where attempt is { Phase: AttemptPhase.Unplaced, Id.Number: 1 } && attempt.StartAt < awayUntil
             where Misfires.IsMisfire(attempt.StartAt, context.Now) && !MayStillReport(context, attempt)
-            where !NodeQueues.WasQueued(job, attempt) && IsWaitOver(job, context, open, attempt, hasNoNode: false)
+            where !NodeQueues.WasQueued(job, attempt) && IsWaitOver(job, context, open, attempt, noNodeSince: null)
             select attempt.Id;
         foreach (var id in missed)
             PendingPlacement.Skip(decision, id, StoredReason.FormatAbsent(id.Node));
@@ -99,6 +99,9 @@ internal static class AbsentNodes
         if (hasNoNode && open.Overrides is not { Nodes.IsEmpty: false })
             NodeGroups.AddNewNodes(decision, open, Targeting.GetEligibleNodes(target, context.Nodes));
         hasNoNode = hasNoNode && open.Attempts.CountInPhase(AttemptPhase.Ended) == 0;
+        DateTimeOffset? noNodeSince = hasNoNode
+            ? context.GetNodeWaitStart(NodeGroups.GetAwaitedTarget(job, open), DateTimeOffset.MinValue)
+            : null;
 
         var isInTheWay = !hasNoNode && HoldsBackLaterRuns(job, open, decision.Now);
         foreach (var attempt in byPresence[false].Where(a => a.StartAt <= decision.Now))
@@ -107,7 +110,7 @@ internal static class AbsentNodes
             var isAwaited = isAbsent || hasNoNode || (attempt.Id.Number > 1 && !context.IsNodeRetired(attempt.Id.Node));
             if (MayStillReport(context, attempt))
                 continue;
-            if (isAwaited && !isInTheWay && !IsWaitOver(job, context, open, attempt, hasNoNode))
+            if (isAwaited && !isInTheWay && !IsWaitOver(job, context, open, attempt, noNodeSince))
                 continue;
             var reason =
                 isAbsent ? StoredReason.FormatAbsent(attempt.Id.Node)
@@ -140,35 +143,38 @@ internal static class AbsentNodes
         PlanningContext context,
         OpenExecution open,
         OpenAttempt attempt,
-        bool hasNoNode
+        DateTimeOffset? noNodeSince
     ) =>
-        context.Now >= GetDeadline(job, context, open, attempt, hasNoNode) || IsSuperseded(job, context, open, attempt);
+        context.Now >= GetDeadline(job, context, open, attempt, noNodeSince)
+        || IsSuperseded(job, context, open, attempt);
 
+    /// <param name="noNodeSince">If the execution has no node at all, the earliest start of its wait for one. It takes
+    /// a walk over the stopped nodes, so the caller finds it once for all attempts.</param>
     private static DateTimeOffset GetDeadline(
         JobState job,
         PlanningContext context,
         OpenExecution open,
         OpenAttempt attempt,
-        bool hasNoNode
+        DateTimeOffset? noNodeSince
     )
     {
         // A queued attempt begins to wait for its node only when the run ahead of it has ended.
         if (NodeQueues.IsQueued(job, attempt))
             return DateTimeOffset.MaxValue;
-        var target = NodeGroups.GetAwaitedTarget(job, open);
+        var target = job.Definition.EffectiveTarget;
         var from = Instants.Later(attempt.StartAt, attempt.QueuedUntil ?? attempt.PlannedAt ?? attempt.StartAt);
         var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open, from);
-        if (hasNoNode && !target.Independent && open.Overrides is { Nodes.IsEmpty: false })
+        if (noNodeSince is not null && !target.Independent && open.Overrides is { Nodes.IsEmpty: false })
         {
             // A manual run waits for the runs ahead of it first.
             var ahead = OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution;
             if (ahead is { Attempts.PlacedCount: > 0 } && ahead.Due <= attempt.StartAt)
                 return DateTimeOffset.MaxValue;
-            from = Instants.Later(from, PendingPlacement.GetNodeWaitStart(job, context, open, attempt));
+            from = Instants.Later(from, PendingPlacement.GetReadyTime(job, context, open, attempt));
         }
 
-        if (hasNoNode)
-            return context.GetNodeWaitStart(target, from) + (wait ?? context.DefaultNodeWaitTimeout);
+        if (noNodeSince is { } since)
+            return Instants.Later(from, since) + (wait ?? context.DefaultNodeWaitTimeout);
         // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.
         if (!context.GetDependents(job.Name).IsEmpty)
             wait = target.Wait;
@@ -245,7 +251,7 @@ internal static class AbsentNodes
             attempt.Id.Number == 1
                 ? !NodeQueues.WasQueued(job, attempt)
                 : context.Now
-                    >= GetOwnNodeWaitStart(context, NodeGroups.GetAwaitedTarget(job, open), attempt, attempt.StartAt)
+                    >= GetOwnNodeWaitStart(context, job.Definition.EffectiveTarget, attempt, attempt.StartAt)
                         + PendingPlacement.GetNodeWaitTimeout(job, context);
 
         bool IsLaterAndDue(OpenExecution other) =>

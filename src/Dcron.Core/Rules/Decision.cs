@@ -94,8 +94,9 @@ public sealed record PlanningContext(
     /// <summary>Whether a node is known to be retired, so that nothing waits for it.</summary>
     public Func<string, bool> IsNodeRetired { get; init; } = _ => false;
 
-    /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
-    public ImmutableArray<StoppedNode> StoppedNodes { get; init; } = [];
+    /// <summary>Executors that are stopping or stopped, and have not returned, by name.</summary>
+    public IReadOnlyDictionary<string, StoppedNode> StoppedNodes { get; init; } =
+        ImmutableDictionary<string, StoppedNode>.Empty;
 
     /// <summary>When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a
     /// matching node shuts down gracefully, the wait begins only once it has left, because it cannot restart while it
@@ -103,8 +104,11 @@ public sealed record PlanningContext(
     internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
         var since = Instants.Later(from, SchedulerActiveSince);
-        foreach (var stopped in StoppedNodes)
-            if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node))
+        if (StoppedNodes.Count == 0)
+            return since;
+        var allowed = target.AllowedNodes?.Select(StoppedNodes.GetValueOrDefault) ?? StoppedNodes.Values;
+        foreach (var stopped in allowed)
+            if (stopped?.LeftAt > since && Targeting.Matches(target, stopped.Node.Tags))
                 since = stopped.LeftAt;
         return since;
     }

@@ -193,8 +193,15 @@ public static class PendingPlacement
         }
     }
 
-    // The wait for a node begins only after the waits for earlier executions and for a slot.
-    internal static DateTimeOffset GetNodeWaitStart(
+    private static DateTimeOffset GetNodeWaitStart(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt
+    ) => context.GetNodeWaitStart(NodeGroups.GetAwaitedTarget(job, open), GetReadyTime(job, context, open, attempt));
+
+    // An attempt needs a node only after its waits for earlier executions and for a slot.
+    internal static DateTimeOffset GetReadyTime(
         JobState job,
         PlanningContext context,
         OpenExecution open,
@@ -207,10 +214,7 @@ public static class PendingPlacement
             ended = [.. ended.Where(end => end.Execution.Due <= attempt.StartAt)];
 
         var asked = context.Slots.GetLastRequestTime(attempt.Id);
-        return context.GetNodeWaitStart(
-            NodeGroups.GetAwaitedTarget(job, open),
-            GetUnblockedTime(job.Definition, ended, asked, attempt.StartAt) ?? attempt.StartAt
-        );
+        return GetUnblockedTime(job.Definition, ended, asked, attempt.StartAt) ?? attempt.StartAt;
     }
 
     /// <summary>When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it

@@ -236,7 +236,7 @@ internal sealed class Story
             ExpectedNodes = Expected,
             IsNodeRetired = Retired.Contains,
             SchedulerActiveSince = ActiveSince,
-            StoppedNodes = Stopped,
+            StoppedNodes = Stopped.ToDictionary(stopped => stopped.Node.Name),
             PauseRules = Rules,
             LatestStoreRollback = Rollback,
             RunawayLimits = Runaway,
