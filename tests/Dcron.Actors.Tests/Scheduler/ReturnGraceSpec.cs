@@ -378,6 +378,33 @@ public sealed class ReturnGraceSpec
         Assert.Equal(isLost ? Outcome.Lost : null, story.Outcome);
     }
 
+    [Theory]
+    [InlineData(NodeState.Absent, null)]
+    [InlineData(NodeState.Retired, Outcome.Skipped)]
+    public void A_retry_waits_for_its_node_until_that_node_is_retired(NodeState state, Outcome? retry)
+    {
+        var story = new ReturnGraceScenario(change: job =>
+            job with
+            {
+                Target = job.Target with { Nodes = null, Independent = true, Wait = TimeSpan.FromMinutes(10) },
+                Retry = RetryPolicy.None with { Attempts = 2, Delay = TimeSpan.FromSeconds(30) },
+            }
+        );
+        story.ReportFinished(A, Outcome.Failed);
+        story.RemoveProcess(A);
+        story.AdvanceTo(120);
+        var node = new NodeRecord("n1", A, "", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty)
+        {
+            State = state,
+        };
+
+        story.RunRound(new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("n1", node), [node]));
+        story.AdvanceTo(121);
+
+        var finished = story.Events.OfType<JobEvent.AttemptFinished>();
+        Assert.Equal(retry, finished.SingleOrDefault(e => e.Attempt.Number == 2)?.Result.Outcome);
+    }
+
     [Fact]
     public void Every_run_that_an_absent_independent_node_has_queued_waits_for_that_node()
     {
