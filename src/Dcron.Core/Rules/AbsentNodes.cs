@@ -22,9 +22,8 @@ internal static class AbsentNodes
                 return;
             if (!NodeGroups.RunsOnGroup(job, open) || open.Attempts.CountInPhase(AttemptPhase.Unplaced) == 0)
                 continue;
-            if (IsNamedRunInTheWay(job, context, open))
+            if (WhyNamedRunStopsWaiting(job, context, open) is { } reason)
             {
-                var reason = $"{NodeGroups.WhyNoEligibleNode(job, context, open)}, and the next run is due";
                 foreach (var attempt in open.Attempts.Unplaced)
                     PendingPlacement.Skip(decision, attempt.Id, reason);
                 continue;
@@ -57,11 +56,17 @@ internal static class AbsentNodes
             where open.IsScheduled
             from attempt in open.Attempts.OnNode(ended.Id.Node)
             where attempt is { Phase: AttemptPhase.Unplaced, Id.Number: 1 } && attempt.StartAt < awayUntil
-            where Misfires.IsMisfire(attempt.StartAt, context.Now) && !MayStillReport(context, attempt)
-            where !NodeQueues.WasQueued(job, attempt) && IsWaitOver(job, context, open, attempt, noNodeSince: null)
+            where !MayStillReport(context, attempt) && !NodeQueues.WasQueued(job, attempt) && IsTooLate(open, attempt)
             select attempt.Id;
         foreach (var id in missed)
             PendingPlacement.Skip(decision, id, StoredReason.FormatAbsent(id.Node));
+
+        // Only an explicit wait ends before a due time is a misfire.
+        bool IsTooLate(OpenExecution open, OpenAttempt attempt) =>
+            Misfires.IsMisfire(attempt.StartAt, context.Now)
+                ? IsWaitOver(job, context, open, attempt, noNodeSince: null)
+                : job.Definition.Target.Wait is not null
+                    && context.Now >= GetDeadline(job, context, open, attempt, noNodeSince: null);
     }
 
     /// <summary>Whether the execution has finished on every connected node, and is queued on none.</summary>
@@ -178,7 +183,7 @@ internal static class AbsentNodes
         // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.
         if (!context.GetDependents(job.Name).IsEmpty)
             wait = target.Wait;
-        if (attempt is { Id.Number: 1, QueuedUntil: null })
+        if (target.Wait is null && attempt is { Id.Number: 1, QueuedUntil: null })
             return from + (wait ?? TimeSpan.Zero);
         return GetOwnNodeWaitStart(context, target, attempt, from) + (wait ?? context.DefaultNodeWaitTimeout);
     }
@@ -209,11 +214,21 @@ internal static class AbsentNodes
         && open.Attempts.PlacedCount == 0
         && (Planning.HasRunToPlan(job, now) || job.Open.Any(other => other.Id != open.Id && other.Due <= now));
 
+    private static string? WhyNamedRunStopsWaiting(JobState job, PlanningContext context, OpenExecution open)
+    {
+        if (open is not { Overrides.Nodes: [_, ..] named, Attempts.HasBegun: false })
+            return null;
+        // A node that joins again may report before its record changes.
+        if (named.All(name => context.IsNodeRetired(name) && Targeting.FindNode(context.Nodes, name) is null))
+            return $"no eligible node: the named nodes were retired ({NameList.Summarize(named)})";
+        return IsNamedRunInTheWay(job, context, open)
+            ? $"{NodeGroups.WhyNoEligibleNode(job, context, open)}, and the next run is due"
+            : null;
+    }
+
     // A run that waits for its named nodes must not hold back the runs that other nodes could take.
     private static bool IsNamedRunInTheWay(JobState job, PlanningContext context, OpenExecution open)
     {
-        if (open is not { Overrides.Nodes.IsEmpty: false, Attempts.HasBegun: false })
-            return false;
         // Behind a placed run, the later ones would wait anyway.
         if (job.Open.Any(other => other.Attempts.PlacedCount > 0))
             return false;

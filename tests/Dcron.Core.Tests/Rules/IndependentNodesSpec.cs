@@ -163,9 +163,23 @@ public sealed class IndependentNodesSpec
     [InlineData(CatchUp.Skip, 190, "c120 c180 c420")]
     [InlineData(CatchUp.Latest, 70, "c420")]
     [InlineData(CatchUp.All, 70, "c120 c180 c240 c300 c360 c420")]
-    public void Only_the_due_times_before_the_end_of_an_adopted_run_were_queued(CatchUp policy, int? endsAt, string ran)
+    [InlineData(CatchUp.All, 70, "c420", 11)]
+    [InlineData(CatchUp.All, 70, "", 10)]
+    public void Only_the_due_times_before_the_end_of_an_adopted_run_were_queued(
+        CatchUp policy,
+        int? endsAt,
+        string ran,
+        int? wait = null
+    )
     {
-        var story = Start(Job with { Overlap = OverlapPolicy.Queue, Misfire = new(policy, TimeSpan.FromHours(1)) });
+        var story = Start(
+            Job with
+            {
+                Target = Job.Target with { Wait = wait * TimeSpan.FromSeconds(1) },
+                Overlap = OverlapPolicy.Queue,
+                Misfire = new(policy, TimeSpan.FromHours(1)),
+            }
+        );
         story.At(60).End("ab");
         story.Nodes.RemoveAll(node => node.Name == "c");
         for (var t = 120; t <= 420; t += 60)

@@ -107,6 +107,55 @@ public sealed class NodeGroupsSpec
         Assert.Equal("c60", story.At(61).Plan().Skipped("retired"));
     }
 
+    [Theory]
+    [InlineData(null, false, 0)]
+    [InlineData(null, true, 0)]
+    [InlineData(null, false, 1)]
+    [InlineData(1, false, 0)]
+    [InlineData(1, false, 1)]
+    public void A_run_does_not_wait_for_a_named_node_that_is_retired(int? nodes, bool independent, int limit)
+    {
+        var target = Waiting.Target with { Nodes = nodes, Independent = independent };
+        var story = Start(Story.Definition("@every 24h") with { Target = target }, limit);
+        RunOnUnavailableNode(story.At(1), wasArmed: false);
+        Assert.Empty(story.At(20).Plan().GrantSlots().EndedExecutions);
+
+        story.Expected.RemoveAt(2);
+        story.Retired.Add("c");
+
+        var run = Assert.Single(story.Plan().EndedExecutions);
+        Assert.Equal(
+            (Outcome.Skipped, "no eligible node: the named nodes were retired (c)"),
+            (run.Outcome, run.Reason)
+        );
+    }
+
+    [Theory]
+    [InlineData(false, 189, "")]
+    [InlineData(false, 190, "b60")]
+    [InlineData(true, 189, "")]
+    [InlineData(true, 190, "b60")]
+    public void Each_node_of_a_restarting_group_gets_the_wait_after_its_shutdown(
+        bool independent,
+        int returnsAt,
+        string skipped
+    )
+    {
+        var job = Story.Definition("1 12 * * *") with { Target = Waiting.Target with { Independent = independent } };
+        var story = Start(job, nodeCount: 2);
+        story.Stopped = [.. story.Nodes.Select(node => new StoppedNode(node, Story.Noon.AddSeconds(100)))];
+        story.At(50).Plan().DrainNode("a");
+        story.DrainNode("b");
+        story.Expected.AddRange(story.Stopped.Select(stopped => stopped.Node));
+        story.DisarmAll();
+        story.At(160).Return("a");
+        story.End("a");
+
+        story.At(returnsAt).Plan().Return("b");
+
+        Assert.Equal((skipped == "" ? "b60" : "", skipped), (story.Armed(), story.Skipped()));
+    }
+
     [Fact]
     public void Runs_on_a_new_node_that_replaces_the_whole_group()
     {
