@@ -157,6 +157,30 @@ public sealed class NodeGroupsSpec
     }
 
     [Fact]
+    public void A_failover_restarts_the_wait_for_an_absent_node()
+    {
+        var story = Start(Story.Definition("1 12 * * *") with { Target = Waiting.Target });
+        story.RemoveNode("c");
+        story.At(60).End("ab");
+        story.ActiveSince = Story.Noon.AddSeconds(100);
+
+        Assert.Equal("", story.At(189).Plan().Skipped());
+        Assert.Equal("c60", story.At(190).Plan().Skipped("absent"));
+    }
+
+    [Fact]
+    public void A_named_node_that_joins_again_keeps_its_run_while_its_record_is_still_retired()
+    {
+        var story = Start(Story.Definition("@every 24h") with { Target = Waiting.Target }, limit: 1);
+        RunOnUnavailableNode(story.At(1), wasArmed: false);
+        story.Retired.Add("c");
+
+        story.Return("c");
+
+        Assert.Equal(("c1", ""), (story.GrantSlots().Armed(), story.Skipped()));
+    }
+
+    [Fact]
     public void Runs_on_a_new_node_that_replaces_the_whole_group()
     {
         var story = Start(OnAll, nodeCount: 1);
