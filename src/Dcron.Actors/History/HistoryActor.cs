@@ -49,6 +49,7 @@ public sealed class HistoryActor : UntypedActor
     private string? loggedCountingFailure;
     private (long Count, string Latest) rejectedRecords = (0, "");
     private TimeSpan backoff = InitialBackoff;
+    private long failedAt;
     private (string Reason, DateTimeOffset Since, int Times)? currentWriteFailure;
     private List<WriteQueue.Batch> batchesBeingWritten = [];
 
@@ -156,8 +157,7 @@ public sealed class HistoryActor : UntypedActor
             case OperationDone:
                 break; // From an instance before a restart. Its batches will be resent.
             case RetryDue:
-                isBackingOff = false;
-                StartNextOperation();
+                EndBackoff();
                 break;
             case MinutePassed:
                 OnMinutePassed();
@@ -209,6 +209,9 @@ public sealed class HistoryActor : UntypedActor
     // Reads do not wait for writes. They wait for the store to open, and fail if opening fails.
     private void RunQueryAndReply(Func<Task<object>> read)
     {
+        // The store may be back long before the backoff ends, and a read must not report a past failure.
+        if (isBackingOff && openStoreTask.IsFaulted && clock.GetElapsedTime(failedAt) >= InitialBackoff)
+            EndBackoff();
         var opened = openStoreTask;
         var reading = RunOnThreadPool(async () =>
         {
@@ -216,6 +219,12 @@ public sealed class HistoryActor : UntypedActor
             return await read();
         });
         _ = reading.PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
+    }
+
+    private void EndBackoff()
+    {
+        isBackingOff = false;
+        StartNextOperation();
     }
 
     /// <summary>Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never
@@ -306,6 +315,7 @@ public sealed class HistoryActor : UntypedActor
     {
         isStoreOpen = false;
         isBackingOff = true;
+        failedAt = clock.GetTimestamp();
         retryTimer.Change(backoff, Timeout.InfiniteTimeSpan);
         backoff = backoff * 2 > MaxBackoff ? MaxBackoff : backoff * 2;
         const string CannotWrite =

@@ -116,6 +116,24 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
+    public async Task A_read_tries_the_store_again_before_the_backoff_ends_but_only_once_a_second()
+    {
+        var unavailable = new FakeStore();
+        for (var i = 0; i < 2; i++)
+            unavailable.FailingOpens.Enqueue(new IOException("server down"));
+        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero, null)));
+        await AwaitFailingAsync(late, "server down");
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await AwaitFailingAsync(late, "server down", minFailures: 2);
+
+        late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
+        Assert.Equal(new HistoryFailed("server down"), await ExpectAsync<HistoryFailed>());
+        clock.Advance(TimeSpan.FromSeconds(1));
+        late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
+        Assert.Null((await ExpectAsync<ExecutionFound>()).Execution);
+    }
+
+    [Fact]
     public async Task Deletes_a_jobs_whole_history_and_confirms()
     {
         var job = Attempt(0).Id.Execution.Job;
