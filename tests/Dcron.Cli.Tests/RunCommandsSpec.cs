@@ -154,22 +154,27 @@ public sealed class RunCommandsSpec
         Assert.EndsWith(shown, (await server.RunAsync("execution", "list")).Out);
     }
 
-    [Fact]
-    public async Task Lists_the_times_of_a_group_run_whose_last_node_was_skipped()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Lists_the_times_of_a_group_run_and_why_it_skipped_a_node(bool isSkippedLast)
     {
+        const string Ran = """
+            {"node":"n1","state":"ended","outcome":"Succeeded","reason":"",
+             "startedAt":"2026-11-24T07:00:01Z","finishedAt":"2026-11-24T07:00:04Z"}
+            """;
+        const string Skipped = """{"node":"n2","state":"ended","outcome":"Skipped","reason":"left the target"}""";
+        var attempts = isSkippedLast ? $"{Ran},{Skipped}" : $"{Skipped},{Ran}";
         await using var server = await FakeServer.StartAsync(_ =>
             (
                 200,
-                """
-                {"items":[{"id":"backup.20261124T070000Z","outcome":"Succeeded","reason":"","attempts":[
-                    {"node":"n1","state":"ended","outcome":"Succeeded","reason":"",
-                     "startedAt":"2026-11-24T07:00:01Z","finishedAt":"2026-11-24T07:00:04Z"},
-                    {"node":"n2","state":"ended","outcome":"Skipped","reason":"left the target"}]}]}
+                $$"""
+                {"items":[{"id":"backup.20261124T070000Z","outcome":"Succeeded","reason":"","attempts":[{{attempts}}]}]}
                 """
             )
         );
 
-        Assert.Matches(@"2026-11-24T07:00:01Z +3s ", (await server.RunAsync("execution", "list")).Out);
+        Assert.Matches(@"2026-11-24T07:00:01Z +3s +left the target", (await server.RunAsync("execution", "list")).Out);
     }
 
     [Fact]

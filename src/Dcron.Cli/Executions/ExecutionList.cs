@@ -141,7 +141,11 @@ internal static class ExecutionList
     {
         var awaited = execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null);
         if (execution.Reason.Length == 0)
-            return (awaited ?? last).Reason;
+            return (awaited ?? (last.Reason.Length == 0 ? FindSkipped(execution) : null) ?? last).Reason;
         return awaited is null ? execution.Reason : $"{execution.Reason} (pending: {awaited.Reason})";
     }
+
+    // In a group, any node may be the one that did not run.
+    private static AttemptResponse? FindSkipped(ExecutionResponse execution) =>
+        execution.Attempts.LastOrDefault(attempt => attempt.Outcome == nameof(Outcome.Skipped));
 }
