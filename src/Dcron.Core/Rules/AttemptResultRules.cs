@@ -157,8 +157,9 @@ public static class AttemptResultRules
 
         if (!Misfires.IsTooLate(decision.Job, decision.Context, open, attempt, decision.Now))
             return true;
-        var late = Misfires.GetLateness(attempt, decision.Now);
-        var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
+        var seconds = (long)Misfires.GetLateness(attempt, decision.Now).TotalSeconds;
+        var late = DurationText.Format(TimeSpan.FromSeconds(seconds));
+        var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late} late";
         FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;
     }

@@ -116,6 +116,9 @@ public sealed record PlanningContext(
     /// <summary>Whether an executor has reported an attempt as running. Such an attempt is not revoked.</summary>
     public Func<AttemptId, bool> HasAttemptStarted { get; init; } = _ => false;
 
+    /// <summary>When the scheduler learned that an attempt has ended, if it has yet to apply the result.</summary>
+    public Func<AttemptId, DateTimeOffset?> GetResultAnnouncementTime { get; init; } = _ => null;
+
     /// <summary>The dependent jobs of each job.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;

@@ -38,9 +38,12 @@ internal static class IndependentNodes
         if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now || open.Forced)
             return;
         var job = decision.Job;
+        var policy = GetPolicy(job, open);
+        if (FindBlocker(job, open, attempt.Id) is { } ahead && ExpectedResults.Include(ahead, policy, decision.Context))
+            return;
         if (WhySkipped(job, decision.Context, open, attempt.Id) is { } reason)
             PendingPlacement.Skip(decision, attempt.Id, reason);
-        else if (GetPolicy(job, open) == OverlapPolicy.Replace)
+        else if (policy == OverlapPolicy.Replace)
             foreach (var other in GetAttemptsAhead(job, attempt.Id).Where(other => IsDue(other, decision.Now)))
                 Kills.Kill(decision, other.Id.Execution, $"replaced by {open.Id}", attempt.Id.Node);
     }

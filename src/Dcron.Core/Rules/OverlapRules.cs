@@ -19,9 +19,6 @@ public static class OverlapRules
     /// <summary>The time that is left for arming an attempt after a move to another node was given up.</summary>
     private static readonly TimeSpan ArmingMargin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The time that a restarted executor gets to report the results of its earlier process.</summary>
-    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(5);
-
     /// <summary>Whether the executor enforces the job's overlap policy. It cannot if retries change nodes.</summary>
     /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure
     /// that pauses the job.</remarks>
@@ -71,28 +68,6 @@ public static class OverlapRules
             if (attempt.PlannedAt >= since)
                 return null;
         return due - ArmingMargin;
-    }
-
-    /// <summary>Whether a new scheduler must wait before it skips a due time for overlap. The open execution may have
-    /// ended during the outage, and only its node can tell.</summary>
-    internal static bool AwaitsResultAfterOutage(JobState job, PlanningContext context)
-    {
-        if (job.Definition is not { Overlap: OverlapPolicy.Skip, Target.Independent: false })
-            return false;
-        foreach (var open in job.Open)
-        foreach (var attempt in open.Attempts)
-            if (
-                attempt.Phase == AttemptPhase.Armed
-                && attempt.PlannedAt < context.SchedulerActiveSince
-                && IsUnreported(attempt)
-            )
-                return true;
-        return false;
-
-        bool IsUnreported(OpenAttempt attempt) =>
-            Targeting.FindNode(context.Nodes, attempt.Id.Node) is { } node
-                ? node.Incarnation != attempt.On && (context.Now - node.AvailableSince)?.Duration() < ReportTime
-                : (context.Now - context.SchedulerActiveSince).Duration() < context.DefaultNodeWaitTimeout;
     }
 
     /// <summary>Why the overlap policy skips the current due time, or null if it does not.</summary>

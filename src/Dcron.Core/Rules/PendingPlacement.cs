@@ -180,9 +180,11 @@ public static class PendingPlacement
     {
         if (attempt.Id.Number > 1 || open.Attempts.HasBegun || attempt.StartAt > decision.Now)
             return;
+        if (ExpectedResults.DelayOverlapPolicy(decision.Job, decision.Context))
+            return;
         switch (decision.Job.Definition.Overlap)
         {
-            case OverlapPolicy.Skip when !OverlapRules.AwaitsResultAfterOutage(decision.Job, decision.Context):
+            case OverlapPolicy.Skip:
                 Skip(decision, attempt.Id, $"overlap: {before.Id} was still open");
                 break;
             case OverlapPolicy.Replace:

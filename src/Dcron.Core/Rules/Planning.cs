@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
@@ -118,7 +119,8 @@ public static class Planning
             return false;
         if (
             due <= decision.Now
-            && OverlapRules.AwaitsResultAfterOutage(job, decision.Context)
+            && job.Definition.Overlap == OverlapPolicy.Skip
+            && ExpectedResults.DelayOverlapPolicy(job, decision.Context)
             && !Misfires.IsAboutToBeSkipped(job.Definition, due, decision.Now)
         )
             return false;

@@ -87,9 +87,7 @@ internal sealed class SimulatedScheduler
         if (inFlight is not null)
             return false;
         inFlight = new PartitionRound(Partition, now);
-        foreach (var message in inbox)
-            if (!inFlight.TryHandleMessage(message))
-                throw new InvalidOperationException($"A partition does not take {message}.");
+        inFlight.HandleMessages(inbox, message => Assert.Fail($"A partition does not take {message}."));
         inbox.Clear();
         inFlight.ReviewCrontabs();
         inFlight.ProcessNodeWaits();

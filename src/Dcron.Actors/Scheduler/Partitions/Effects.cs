@@ -4,26 +4,26 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>
-    public static void QueueOrders(Partition partition, JobEvent e, JobState job)
+    /// <param name="runEnd">See <see cref="Turns.GetTurn"/>.</param>
+    public static void QueueOrders(
+        Partition partition,
+        PlanningContext context,
+        JobEvent e,
+        JobState job,
+        DateTimeOffset? runEnd
+    )
     {
         switch (e)
         {
             case JobEvent.ExecutionPlanned x:
                 foreach (var attempt in x.Attempts)
-                    QueueArmOrder(partition, job, x.Execution, x.Trigger, attempt);
+                    QueueArmOrder(partition, context, job, x.Execution, attempt, runEnd);
                 break;
             case JobEvent.AttemptPlanned x:
-                QueueArmOrder(partition, job, x.Execution, GetTrigger(job, x.Execution), x.Attempt);
+                QueueArmOrder(partition, context, job, x.Execution, x.Attempt, runEnd);
                 break;
             case JobEvent.AttemptMoved { Replacement: { } to } x:
-                QueueArmOrder(
-                    partition,
-                    job,
-                    x.OriginalAttempt.Execution,
-                    GetTrigger(job, x.OriginalAttempt.Execution),
-                    to,
-                    hasWaited: true
-                );
+                QueueArmOrder(partition, context, job, x.OriginalAttempt.Execution, to, runEnd, hasWaited: true);
                 break;
             case JobEvent.AttemptsRevoked x:
                 foreach (var id in x.Attempts)
@@ -37,10 +37,16 @@ internal static class Effects
     }
 
     /// <summary>Arms an already planned attempt that its executor does not have.</summary>
-    public static void ResendArmOrder(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt)
+    public static void ResendArmOrder(
+        Partition partition,
+        PlanningContext context,
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt
+    )
     {
         var planned = new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt);
-        QueueArmOrder(partition, job, open.Id, open.Trigger, planned);
+        QueueArmOrder(partition, context, job, open.Id, planned, runEnd: null);
     }
 
     /// <summary>Queues the arm order for a fast-path attempt. Such an attempt is never manual or delayed, so the order
@@ -194,10 +200,11 @@ internal static class Effects
 
     private static void QueueArmOrder(
         Partition partition,
+        PlanningContext context,
         JobState job,
         ExecutionId execution,
-        Trigger trigger,
         PlannedAttempt planned,
+        DateTimeOffset? runEnd,
         bool hasWaited = false
     )
     {
@@ -208,13 +215,8 @@ internal static class Effects
             return;
         if (open.FindAttempt(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
             return;
-        // The executor must not take the wait for a node's turn or return for a misfire.
-        var askedAt =
-            hasWaited && NodeGroups.IsBoundToNode(job, open, id)
-                ? armed.PlannedAt
-                : partition.SlotState.GetLastRequestTime(id);
-        var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, askedAt, planned.StartAt);
-        var attempt = BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt);
+        var turnAt = Turns.GetTurn(job, context, armed, hasWaited && NodeGroups.IsBoundToNode(job, open, id), runEnd);
+        var attempt = BuildArmedAttempt(job, execution, open.Trigger, planned, armed.PlannedAt, open, turnAt);
         partition.Nodes.QueueOrder(planned.On, new Order.Arm(attempt));
     }
 
@@ -294,7 +296,4 @@ internal static class Effects
             partition.RevocationNumbers[attempt.Id] = revocation = partition.NextRevocationNumber();
         partition.Nodes.QueueOrder(attempt.On, new Order.Disarm(attempt.Id, revocation));
     }
-
-    private static Trigger GetTrigger(JobState job, ExecutionId id) =>
-        job.FindOpenExecution(id)?.Trigger ?? Trigger.Schedule;
 }

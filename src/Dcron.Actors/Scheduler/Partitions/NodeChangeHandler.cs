@@ -65,6 +65,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
                 : processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
         var node = ready.Node with { AvailableSince = partition.Nodes.GetArrivalTime(ready, round.Now) };
         partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
+        partition.AnnouncedResults.AddFromLedger(ready, round.Now);
         partition.StoppedNodes.MarkReady(ready.Node);
         RecordNodeAvailability(ready.Node.Incarnation);
         partition.Adoption.UpdateReturnGraces(ready, jobsOnNode);
@@ -157,7 +158,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
                 round.ApplyRuleToAttempt(attempt.Id, d =>
                 {
                     if (AttemptResultRules.TryPrepareRearm(d, attempt))
-                        Effects.ResendArmOrder(partition, job, open, attempt);
+                        Effects.ResendArmOrder(partition, round.Context, job, open, attempt);
                 });
                 break;
             case (AttemptPhase.Revoking, null):

@@ -49,6 +49,8 @@ internal sealed class Partition(
     /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
     public Dictionary<AttemptId, DateTimeOffset> AttemptStartTimes { get; } = [];
 
+    public AnnouncedResults AnnouncedResults => field ??= new(this);
+
     /// <summary>Records that the history still needs: attempts that ended without a known start, and skipped due times.
     /// They are derived from events and kept in snapshots. Resending them after a recovery is harmless.</summary>
     public HistoryOutbox HistoryOutbox { get; } = new();
@@ -149,6 +151,7 @@ internal sealed class Partition(
             IsAwaitingExpectedNodes =
                 lacksRecords && !now.HasReachedDeadline(ActiveSince + NodeRecordTimeout, NodeRecordTimeout),
             HasAttemptStarted = IsAttemptStarted,
+            GetResultAnnouncementTime = AnnouncedResults.GetAnnouncementTime,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,

@@ -248,9 +248,7 @@ internal sealed class PartitionActor : JournaledActor
             ReportAffectedJobs(rollback);
         var now = Clock.Now();
         var round = new PartitionRound(partition, now);
-        foreach (var message in inbox)
-            if (!round.TryHandleMessage(message))
-                Unhandled(message);
+        round.HandleMessages(inbox, Unhandled);
         inbox.Clear();
         round.ReviewCrontabs();
         round.ProcessNodeWaits();

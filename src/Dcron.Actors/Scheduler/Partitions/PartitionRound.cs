@@ -62,6 +62,16 @@ internal sealed class PartitionRound
     /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
     public bool HasSentRevocation { get; set; }
 
+    /// <summary>Handles the messages that have queued since the last round.</summary>
+    public void HandleMessages(IReadOnlyList<object> messages, Action<object> onUnknown)
+    {
+        foreach (var reports in messages.OfType<NodeReports>())
+            partition.AnnouncedResults.AddFromReports(reports, Now);
+        foreach (var message in messages)
+            if (!TryHandleMessage(message))
+                onUnknown(message);
+    }
+
     /// <summary>Returns false for an unknown message type.</summary>
     public bool TryHandleMessage(object message)
     {
@@ -424,9 +434,11 @@ internal sealed class PartitionRound
 
     private void CommitDecision(JobId id, Decision decision, AttemptId? reported)
     {
+        DateTimeOffset? runEnd = null;
         for (var i = 0; i < decision.Steps.Count; i++)
         {
             var (before, e) = decision.Steps[i];
+            runEnd = Turns.GetRunEnd(before, e) ?? runEnd;
             var startedAt = partition.Adoption.GetStartTimeOfExpiredAttempt(e, partition.AttemptStartTimes);
             ClearAttemptTracking(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
@@ -438,7 +450,7 @@ internal sealed class PartitionRound
             partition.DeletedJobs.Apply(before, e);
             // If the decision removed the job, it has no attempts left to send orders for.
             if (decision.State is not null)
-                Effects.QueueOrders(partition, e, decision.State);
+                Effects.QueueOrders(partition, Context, e, decision.State, runEnd);
             if (Effects.ToUpdate(e) is { } update)
                 updates.Add(update);
             HasSentRevocation |= e is JobEvent.AttemptsRevoked;
@@ -487,6 +499,7 @@ internal sealed class PartitionRound
         {
             case JobEvent.AttemptFinished x:
                 partition.AttemptStartTimes.Remove(x.Attempt);
+                partition.AnnouncedResults.Remove(x.Attempt);
                 partition.RevocationNumbers.Remove(x.Attempt);
                 break;
             case JobEvent.AttemptDisarmed x:
