@@ -210,7 +210,8 @@ public static class Accounting
             return Pending(
                 (due > job.Pause?.At ? "the job is paused; " : "") + UnreportedDueTimes.FormatReason(job.Definition)
             );
-        if (job.Pause is { } pause && due > pause.At)
+        // A failure that is recorded late can pause the job before an earlier due time is planned.
+        if (job.Pause is { } pause && (due > pause.At || due > job.ScheduleCursor))
             return Pending("the job is paused");
         if (due > now)
             return Pending("");

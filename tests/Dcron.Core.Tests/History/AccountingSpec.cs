@@ -84,6 +84,13 @@ public sealed class AccountingSpec
         );
 
     [Fact]
+    public void A_due_time_that_was_still_unplanned_when_the_pause_began_names_the_pause() =>
+        Assert.Equal(
+            ["12:01 Unknown - no record", "12:02 Pending - the job is paused"],
+            Format(GetEntries(Job(cursor: Noon.AddMinutes(1), pause: new(Noon.AddMinutes(5), "")), Range(), 0, 2, 9))
+        );
+
+    [Fact]
     public void A_skipped_range_lists_its_due_times_as_moved_by_the_calendar()
     {
         // The calendar excludes Monday, so Monday's due time moves to today, a Tuesday.
