@@ -45,7 +45,7 @@ internal sealed class ExecutorLink : UntypedActor
     private bool isRemote;
     private bool isExecutorReachable = true;
     private bool isHandshakeComplete;
-    private bool hasCompletedHandshakeBefore;
+    private DateTimeOffset? firstHandshakeAt;
     private bool isDraining;
     private bool isFlushRequested;
 
@@ -208,17 +208,18 @@ internal sealed class ExecutorLink : UntypedActor
         if (report.Profile is { } reloaded)
             node = node with { Tags = reloaded.Tags };
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
-        if (hasCompletedHandshakeBefore)
+        if (firstHandshakeAt is not null)
             log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
         else if (!isLinkedExecutor && term != LocalPlannerTerm)
             log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
-        hasCompletedHandshakeBefore = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.GetPartition(partitions.Count));
         var ready = new NodeReady(node, Self, [], report.PreviousTerm, sessionNumber, report.Predecessors)
         {
             ReturnGrace = report.ReturnGrace,
             WatchesCrontabs = report.WatchesCrontabs,
+            FirstHandshakeAt = firstHandshakeAt,
         };
+        firstHandshakeAt ??= clock.Now();
         for (var i = 0; i < partitions.Count; i++)
             partitions[i].Tell(ready with { LedgerEntries = [.. parts[i]] });
         // Do not notify a local planner twice. It is both the parent and the partition, and would read the parent's

@@ -35,6 +35,9 @@ internal sealed record NodeReady(
 
     /// <inheritdoc cref="LedgerReport.WatchesCrontabs"/>
     public bool WatchesCrontabs { get; init; }
+
+    /// <summary>Null in the first handshake. A restarted partition must not take a later one for an arrival.</summary>
+    public DateTimeOffset? FirstHandshakeAt { get; init; }
 }
 
 /// <summary>To partitions: plan nothing more on this process. Armed attempts stay armed.</summary>

@@ -42,9 +42,10 @@ public static class Accounting
         // node.
         var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new EntryCollector(job.Definition.Name, from, to);
+        var lastRunEnd = job.OpenExecutions.Any() ? FindLastRunEnd(job, recorded) : null;
         foreach (var open in job.OpenExecutions.Where(o => o.Trigger != Trigger.Manual))
             account.Add(
-                CreateOpenEntry(job, open, candidateHistory, now) with
+                CreateOpenEntry(job, open, lastRunEnd, candidateHistory, now) with
                 {
                     Summary = SummarizeOpen(job, open, recorded),
                 }
@@ -89,6 +90,7 @@ public static class Accounting
     private static AccountingEntry CreateOpenEntry(
         JobView job,
         ExecutionView open,
+        DateTimeOffset? lastRunEnd,
         CandidateHistory candidateHistory,
         DateTimeOffset now
     )
@@ -103,7 +105,9 @@ public static class Accounting
         {
             Suffix = GetEntrySuffix(open.Id, open.Trigger),
             StartedAt = open.Attempts.Min(a => a.StartedAt),
-            ToStartAt = open.Attempts.Where(a => a.StartedAt is not null).Min(a => GetExpectedStart(job, a)),
+            ToStartAt = open
+                .Attempts.Where(a => a.StartedAt is not null)
+                .Min(a => GetExpectedStart(job, a, lastRunEnd)),
             DecidedAt = decided,
             Candidates = candidateHistory.GetCandidatesAt(decided ?? now),
         };
@@ -117,9 +121,19 @@ public static class Accounting
             )
             : null;
 
-    private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt) =>
-        attempt.PlannedStartAt is { } at
-            ? PendingPlacement.GetUnblockedTime(job.Definition, job.LastOutcomes, asked: null, at) ?? at
+    private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt, DateTimeOffset? lastRunEnd)
+    {
+        if (attempt.PlannedStartAt is not { } at)
+            return null;
+        return PendingPlacement.GetUnblockedTime(job.Definition, job.LastOutcomes, asked: null, at) is { } turn
+            ? Instants.Later(at, Instants.Earlier(turn, lastRunEnd ?? turn))
+            : at;
+    }
+
+    // The job has only the time at which the scheduler recorded the end, which an outage delays.
+    private static DateTimeOffset? FindLastRunEnd(JobView job, RecordedRange recorded) =>
+        job.LastOutcomes.FirstOrDefault(last => last.Outcome != Outcome.Skipped) is { } run
+            ? recorded.Executions.FirstOrDefault(e => e.Id == run.Execution)?.Attempts.Max(a => a.Result.FinishedAt)
             : null;
 
     // The entry of a successful execution lists all nodes that succeeded. For any other outcome, it names only the node

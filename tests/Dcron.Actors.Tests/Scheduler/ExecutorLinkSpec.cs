@@ -125,7 +125,7 @@ public sealed class ExecutorLinkSpec : TestKit
         await DrainMailboxAsync();
         await AssertNoMessageAsync(owner);
         link.Tell(Ledger());
-        await owner.ExpectMsgAsync<NodeReady>();
+        Assert.NotNull((await owner.ExpectMsgAsync<NodeReady>()).FirstHandshakeAt);
         link.Tell(new SendOrders(before, [Disarm(1)]));
         await DrainMailboxAsync();
         await AssertNoMessageAsync(executor);

@@ -60,7 +60,20 @@ public sealed class ResultsAfterOutageSpec
             RunRound(Finished(attempt, FirstDue.AddSeconds(3)));
 
         AssertSecondRunIsArmed();
-        Assert.All(SecondRun, attempt => Assert.Equal(SecondDue, attempt.ExpectedStartAt));
+    }
+
+    [Theory]
+    [MemberData(nameof(PlacingsAndPolicies))]
+    public void Lateness_includes_the_outage_if_the_results_precede_the_ledgers(Placing placing, OverlapPolicy overlap)
+    {
+        StartFirstRun(placing, overlap);
+        RestartPartition(OutageEnd);
+        RunRound([.. firstRun.Select(attempt => Finished(attempt, FirstDue.AddSeconds(3)))]);
+        Advance(1);
+        SendLedgers(LedgerPhase.Finished);
+        Advance(1);
+
+        AssertSecondRunIsArmed();
     }
 
     [Theory]
@@ -113,6 +126,39 @@ public sealed class ResultsAfterOutageSpec
     }
 
     [Theory]
+    [InlineData(Placing.Group)]
+    [InlineData(Placing.IndependentGroup)]
+    public void Without_an_outage_a_queued_run_is_late_from_its_turn(Placing placing)
+    {
+        StartFirstRun(placing, OverlapPolicy.Queue);
+        Advance(90);
+        foreach (var attempt in firstRun)
+            RunRound(Finished(attempt, now.AddSeconds(-1)));
+
+        Assert.Equal([now, now], SecondRun.Select(attempt => attempt.ExpectedStartAt));
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(90, true)]
+    public void After_a_failover_only_the_wait_for_a_node_that_stayed_away_is_intended(int seconds, bool isIntended)
+    {
+        StartFirstRun(Placing.IndependentGroup, OverlapPolicy.Queue);
+        RestartPartition(OutageEnd);
+        var absent = new NodeRecord("n2", new(2), "", [NodeRoles.Executor], Nodes[1].Tags) { State = NodeState.Absent };
+        RunRound(
+            new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("n2", absent), [absent]),
+            new NodesAwaited([]),
+            Ready(Nodes[0], LedgerPhase.Running)
+        );
+        Advance(seconds);
+        RunRound(Ready(Nodes[1], LedgerPhase.Finished) with { PreviousTerm = 1, FirstHandshakeAt = null });
+        RunRound(Finished(firstRun[1], FirstDue.AddSeconds(3)));
+
+        Assert.Equal(isIntended ? now : SecondDue, Assert.Single(SecondRun).ExpectedStartAt);
+    }
+
+    [Theory]
     [MemberData(nameof(Placings))]
     public void A_node_that_returns_at_a_due_time_may_first_report_the_command_that_it_adopted(Placing placing)
     {
@@ -123,7 +169,7 @@ public sealed class ResultsAfterOutageSpec
             .. successors.Zip(Nodes, (node, earlier) =>
                 Ready(node, LedgerPhase.Running) with
                 {
-                    PreviousTerm = 0,
+                    FirstHandshakeAt = null,
                     Predecessors = [earlier.Incarnation],
                 }
             ),
@@ -158,13 +204,13 @@ public sealed class ResultsAfterOutageSpec
     {
         Assert.False(IsSkipped);
         Assert.Empty(orders.OfType<Order.Kill>());
-        Assert.Equal(firstRun.Count, SecondRun.Count());
+        Assert.Equal(firstRun.Select(_ => SecondDue), SecondRun.Select(attempt => attempt.ExpectedStartAt));
     }
 
     private void StartFirstRun(Placing placing, OverlapPolicy overlap)
     {
         partition.BeginTerm(now.AddHours(-1));
-        RunRound([new NodesAwaited([]), .. Nodes.Select(node => Ready(node, LedgerPhase.Armed))]);
+        SendLedgers(LedgerPhase.Armed);
         var job = new JobDefinition
         {
             Name = Job,
@@ -185,18 +231,26 @@ public sealed class ResultsAfterOutageSpec
 
     private void Recover(LedgerPhase phaseOfFirstRun, DateTimeOffset? at = null)
     {
-        now = at ?? OutageEnd;
+        RestartPartition(at ?? OutageEnd);
+        SendLedgers(phaseOfFirstRun);
+    }
+
+    private void RestartPartition(DateTimeOffset at)
+    {
+        now = at;
         partition = CreatePartition();
         partition.Recover(new PartitionEvents([.. journal]));
         partition.BeginTerm(now);
-        RunRound([new NodesAwaited([]), .. Nodes.Select(node => Ready(node, phaseOfFirstRun))]);
     }
+
+    private void SendLedgers(LedgerPhase phaseOfFirstRun) =>
+        RunRound([new NodesAwaited([]), .. Nodes.Select(node => Ready(node, phaseOfFirstRun))]);
 
     private NodeReady Ready(NodeInfo node, LedgerPhase phase)
     {
         var link = new CallbackActorRef("link", message => orders.AddRange(((SendOrders)message).Orders));
         var ledger = firstRun.Where(id => id.Node == node.Name).Select(id => new LedgerEntry(id, phase, FirstDue));
-        return new NodeReady(node, link, [.. ledger], 1, 1, []);
+        return new NodeReady(node, link, [.. ledger], 0, 1, []) { FirstHandshakeAt = FirstDue.AddHours(-1) };
     }
 
     private static NodeReports Finished(AttemptId id, DateTimeOffset at) =>

@@ -90,6 +90,29 @@ public sealed class AccountingSpec
             Format(GetEntries(Job(cursor: Noon.AddMinutes(1), pause: new(Noon.AddMinutes(5), "")), Range(), 0, 2, 9))
         );
 
+    [Theory]
+    [InlineData(1, 30)]
+    [InlineData(70, 20)]
+    public void A_running_execution_is_late_from_the_real_end_of_a_run_that_was_recorded_after_an_outage(
+        int runSeconds,
+        int lateSeconds
+    )
+    {
+        var outageEnd = Noon.AddSeconds(90);
+        var job = Job(open: Open(1) with { Attempts = [Open(1).Attempts[0] with { StartedAt = outageEnd }] });
+        job = job with
+        {
+            Definition = job.Definition with { Overlap = OverlapPolicy.Queue },
+            LastOutcomes = [new(Id(0), Outcome.Succeeded, "", outageEnd)],
+        };
+        var ahead = Attempt(Id(0), "n1/1 Succeeded");
+        ahead = ahead with { Result = ahead.Result with { FinishedAt = Noon.AddSeconds(runSeconds) } };
+
+        var entries = GetEntries(job, Range([new(Id(0), [ahead])]), -1, 1, 2);
+
+        Assert.Equal(TimeSpan.FromSeconds(lateSeconds), entries[^1].Lateness);
+    }
+
     [Fact]
     public void A_skipped_range_lists_its_due_times_as_moved_by_the_calendar()
     {

@@ -4,26 +4,19 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>
-    /// <param name="runEnd">See <see cref="Turns.GetTurn"/>.</param>
-    public static void QueueOrders(
-        Partition partition,
-        PlanningContext context,
-        JobEvent e,
-        JobState job,
-        DateTimeOffset? runEnd
-    )
+    public static void QueueOrders(Partition partition, PlanningContext context, JobEvent e, JobState job)
     {
         switch (e)
         {
             case JobEvent.ExecutionPlanned x:
                 foreach (var attempt in x.Attempts)
-                    QueueArmOrder(partition, context, job, x.Execution, attempt, runEnd);
+                    QueueArmOrder(partition, context, job, x.Execution, attempt);
                 break;
             case JobEvent.AttemptPlanned x:
-                QueueArmOrder(partition, context, job, x.Execution, x.Attempt, runEnd);
+                QueueArmOrder(partition, context, job, x.Execution, x.Attempt);
                 break;
             case JobEvent.AttemptMoved { Replacement: { } to } x:
-                QueueArmOrder(partition, context, job, x.OriginalAttempt.Execution, to, runEnd, hasWaited: true);
+                QueueArmOrder(partition, context, job, x.OriginalAttempt.Execution, to, hasWaited: true);
                 break;
             case JobEvent.AttemptsRevoked x:
                 foreach (var id in x.Attempts)
@@ -46,7 +39,7 @@ internal static class Effects
     )
     {
         var planned = new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt);
-        QueueArmOrder(partition, context, job, open.Id, planned, runEnd: null);
+        QueueArmOrder(partition, context, job, open.Id, planned);
     }
 
     /// <summary>Queues the arm order for a fast-path attempt. Such an attempt is never manual or delayed, so the order
@@ -204,7 +197,6 @@ internal static class Effects
         JobState job,
         ExecutionId execution,
         PlannedAttempt planned,
-        DateTimeOffset? runEnd,
         bool hasWaited = false
     )
     {
@@ -215,6 +207,7 @@ internal static class Effects
             return;
         if (open.FindAttempt(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
             return;
+        var runEnd = partition.RecentRunEnds.Find(job, id.Node);
         var turnAt = Turns.GetTurn(job, context, armed, hasWaited && NodeGroups.IsBoundToNode(job, open, id), runEnd);
         var attempt = BuildArmedAttempt(job, execution, open.Trigger, planned, armed.PlannedAt, open, turnAt);
         partition.Nodes.QueueOrder(planned.On, new Order.Arm(attempt));

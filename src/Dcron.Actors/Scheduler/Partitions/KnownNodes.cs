@@ -4,6 +4,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// them are durable.</summary>
 internal sealed class KnownNodes
 {
+    private static readonly TimeSpan MaxReconnectionTime = TimeSpan.FromMinutes(1);
+
     private readonly Dictionary<Incarnation, ExecutorEntry> entriesByProcess = [];
     private readonly Dictionary<string, List<ExecutorEntry>> entriesByNodeName = [];
     private readonly Dictionary<Incarnation, List<ExecutorEntry>> entriesByPredecessor = [];
@@ -40,14 +42,17 @@ internal sealed class KnownNodes
     }
 
     /// <summary>The <see cref="NodeInfo.AvailableSince"/> of a process that has sent its ledger. A repeated handshake
-    /// is no arrival, unless the process was unreachable before it.</summary>
-    public DateTimeOffset? GetArrivalTime(NodeReady ready, DateTimeOffset now) =>
-        entriesByProcess.GetValueOrDefault(ready.Node.Incarnation) switch
+    /// is no arrival, unless the process was unreachable before it. Nor is a prompt reconnection after a failover.</summary>
+    public DateTimeOffset? GetArrivalTime(NodeReady ready, DateTimeOffset now, DateTimeOffset activeSince)
+    {
+        var connectedAt = ready.FirstHandshakeAt ?? now;
+        return entriesByProcess.GetValueOrDefault(ready.Node.Incarnation) switch
         {
-            null => ready.PreviousTerm == 0 ? now : null,
+            null => ready.PreviousTerm == 0 || connectedAt - activeSince > MaxReconnectionTime ? connectedAt : null,
             { Availability: NodeStanding.Unreachable } => now,
             var known => known.Node.AvailableSince,
         };
+    }
 
     /// <param name="predecessors">Earlier processes of the node, whose attempts it reports on.</param>
     public void MarkReady(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)

@@ -63,7 +63,8 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
             processes is [var only] && IsNewProcess(only)
                 ? partition.Jobs.TakeJobsOfNewProcess(only)
                 : processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
-        var node = ready.Node with { AvailableSince = partition.Nodes.GetArrivalTime(ready, round.Now) };
+        var arrivedAt = partition.Nodes.GetArrivalTime(ready, round.Now, partition.ActiveSince);
+        var node = ready.Node with { AvailableSince = arrivedAt };
         partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
         partition.AnnouncedResults.AddFromLedger(ready, round.Now);
         partition.StoppedNodes.MarkReady(ready.Node);

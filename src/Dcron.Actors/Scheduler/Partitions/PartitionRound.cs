@@ -27,6 +27,7 @@ internal sealed class PartitionRound
         TraceSpans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
         partition.CrontabReconciler.BeginRound();
         partition.SlotUsage.BeginRound();
+        partition.RecentRunEnds.RemoveExpired(now);
         partition.FollowTimeZoneChanges(Context);
     }
 
@@ -302,6 +303,7 @@ internal sealed class PartitionRound
         updates.Add(Effects.ToUpdate(finished)!);
         ClearAttemptTracking(finished);
         partition.ClosedExecutions.Add(end);
+        partition.RecentRunEnds.AddIfLate(end.Job, finished.Result.FinishedAt, ended.At);
     }
 
     /// <summary>Call it after a change of the partition's state that the rules depend on.</summary>
@@ -434,23 +436,24 @@ internal sealed class PartitionRound
 
     private void CommitDecision(JobId id, Decision decision, AttemptId? reported)
     {
-        DateTimeOffset? runEnd = null;
         for (var i = 0; i < decision.Steps.Count; i++)
         {
             var (before, e) = decision.Steps[i];
-            runEnd = Turns.GetRunEnd(before, e) ?? runEnd;
             var startedAt = partition.Adoption.GetStartTimeOfExpiredAttempt(e, partition.AttemptStartTimes);
             ClearAttemptTracking(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
                 partition.AttemptReports.RecordPresumedResult(given.Attempt, given.Result);
             if (before is not null)
+            {
                 Effects.QueueHistoryRecords(partition, e, before, startedAt);
-            if (before is not null)
                 partition.ClosedExecutions.Apply(before, e);
+                partition.RecentRunEnds.Apply(before, e);
+            }
+
             partition.DeletedJobs.Apply(before, e);
             // If the decision removed the job, it has no attempts left to send orders for.
             if (decision.State is not null)
-                Effects.QueueOrders(partition, Context, e, decision.State, runEnd);
+                Effects.QueueOrders(partition, Context, e, decision.State);
             if (Effects.ToUpdate(e) is { } update)
                 updates.Add(update);
             HasSentRevocation |= e is JobEvent.AttemptsRevoked;
