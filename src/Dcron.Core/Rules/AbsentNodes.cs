@@ -8,9 +8,6 @@ namespace Dcron.Core.Rules;
 /// <summary>Decides how long an execution on a group waits for its absent nodes.</summary>
 internal static class AbsentNodes
 {
-    // Thousands of executors need longer than the usual grace period to report to a new scheduler.
-    public static readonly TimeSpan ReconnectionPeriod = TimeSpan.FromMinutes(1);
-
     /// <summary>Skips the attempts whose node has not returned in time.</summary>
     public static void EndExpiredWaits(Decision decision)
     {
@@ -141,7 +138,7 @@ internal static class AbsentNodes
             attempt.StartAt < context.SchedulerActiveSince
             && context.Now < context.SchedulerActiveSince + context.DefaultNodeWaitTimeout
         )
-        || (context.AreReportsMissing && context.Now < context.SchedulerActiveSince + ReconnectionPeriod);
+        || (context.AreReportsMissing && context.Now < context.SchedulerActiveSince + PlanningContext.ReconnectionPeriod);
 
     private static bool IsWaitOver(
         JobState job,

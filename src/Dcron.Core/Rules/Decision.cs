@@ -74,6 +74,10 @@ public sealed record PlanningContext(
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool IsAwaitingExecutorReports { get; init; }
 
+    /// <summary>The time that executors get to report to a new scheduler. Thousands of them need longer than the usual
+    /// grace period.</summary>
+    public static readonly TimeSpan ReconnectionPeriod = TimeSpan.FromMinutes(1);
+
     /// <summary>Whether a live executor has yet to report to this scheduler, however long ago it took over.</summary>
     public bool AreReportsMissing { get; init; }
 

@@ -28,7 +28,7 @@ internal static class ExpectedResults
     {
         if (attempt.Phase != AttemptPhase.Armed)
             return false;
-        if ((context.Now - context.GetResultAnnouncementTime(attempt.Id))?.Duration() < AbsentNodes.ReconnectionPeriod)
+        if ((context.Now - context.GetResultAnnouncementTime(attempt.Id))?.Duration() < PlanningContext.ReconnectionPeriod)
             return true;
         // A run that may still be going on is replaced at once, because waiting would delay its successor.
         if (policy != OverlapPolicy.Skip)

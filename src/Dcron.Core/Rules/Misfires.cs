@@ -39,7 +39,7 @@ public static class Misfires
     {
         var (job, context) = (decision.Job, decision.Context);
         var outageEnd = context.SchedulerActiveSince;
-        if (decision.Now < outageEnd || decision.Now - outageEnd > AbsentNodes.ReconnectionPeriod)
+        if (decision.Now < outageEnd || decision.Now - outageEnd > PlanningContext.ReconnectionPeriod)
             return;
         if (IsExemptFromPolicy(job, context))
             return;

@@ -4,8 +4,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// them are durable.</summary>
 internal sealed class KnownNodes
 {
-    private static readonly TimeSpan MaxReconnectionTime = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<Incarnation, ExecutorEntry> entriesByProcess = [];
     private readonly Dictionary<string, List<ExecutorEntry>> entriesByNodeName = [];
     private readonly Dictionary<Incarnation, List<ExecutorEntry>> entriesByPredecessor = [];
@@ -46,9 +44,10 @@ internal sealed class KnownNodes
     public DateTimeOffset? GetArrivalTime(NodeReady ready, DateTimeOffset now, DateTimeOffset activeSince)
     {
         var connectedAt = ready.FirstHandshakeAt ?? now;
+        var hasStayedAway = connectedAt - activeSince > PlanningContext.ReconnectionPeriod;
         return entriesByProcess.GetValueOrDefault(ready.Node.Incarnation) switch
         {
-            null => ready.PreviousTerm == 0 || connectedAt - activeSince > MaxReconnectionTime ? connectedAt : null,
+            null => ready.PreviousTerm == 0 || hasStayedAway ? connectedAt : null,
             { Availability: NodeStanding.Unreachable } => now,
             var known => known.Node.AvailableSince,
         };
