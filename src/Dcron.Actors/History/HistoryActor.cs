@@ -149,6 +149,7 @@ public sealed class HistoryActor : UntypedActor
                 pendingDeletedJobsTrim = maxAge is null ? m : null;
                 break;
             case AskHistoryHealth:
+                ReopenStoreEarly();
                 Sender.Tell(GetHealth());
                 break;
             case OperationDone m when ReferenceEquals(m.Owner, this):
@@ -209,9 +210,7 @@ public sealed class HistoryActor : UntypedActor
     // Reads do not wait for writes. They wait for the store to open, and fail if opening fails.
     private void RunQueryAndReply(Func<Task<object>> read)
     {
-        // The store may be back long before the backoff ends, and a read must not report a past failure.
-        if (isBackingOff && openStoreTask.IsFaulted && clock.GetElapsedTime(failedAt) >= InitialBackoff)
-            EndBackoff();
+        ReopenStoreEarly();
         var opened = openStoreTask;
         var reading = RunOnThreadPool(async () =>
         {
@@ -219,6 +218,13 @@ public sealed class HistoryActor : UntypedActor
             return await read();
         });
         _ = reading.PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
+    }
+
+    // The store may be back long before the backoff ends, and whoever asks must not keep getting a past failure.
+    private void ReopenStoreEarly()
+    {
+        if (isBackingOff && openStoreTask.IsFaulted && clock.GetElapsedTime(failedAt) >= InitialBackoff)
+            EndBackoff();
     }
 
     private void EndBackoff()

@@ -118,19 +118,29 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task A_read_tries_the_store_again_before_the_backoff_ends_but_only_once_a_second()
     {
-        var unavailable = new FakeStore();
-        for (var i = 0; i < 2; i++)
-            unavailable.FailingOpens.Enqueue(new IOException("server down"));
-        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero, null)));
-        await AwaitFailingAsync(late, "server down");
-        clock.Advance(TimeSpan.FromSeconds(1));
-        await AwaitFailingAsync(late, "server down", minFailures: 2);
+        var late = await StartWithTwoSecondBackoffAsync();
 
         late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
         Assert.Equal(new HistoryFailed("server down"), await ExpectAsync<HistoryFailed>());
         clock.Advance(TimeSpan.FromSeconds(1));
         late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
         Assert.Null((await ExpectAsync<ExecutionFound>()).Execution);
+    }
+
+    [Fact]
+    public async Task A_health_check_tries_the_store_again_before_the_backoff_ends()
+    {
+        var late = await StartWithTwoSecondBackoffAsync();
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        await AwaitAssertAsync(
+            async () =>
+                Assert.Null(
+                    (await late.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30))).Failing
+                ),
+            TimeSpan.FromSeconds(30)
+        );
     }
 
     [Fact]
@@ -308,6 +318,18 @@ public sealed class HistoryActorSpec : TestKit
 
     private void SendRecords(long number, params AttemptRecord[] attempts) =>
         history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);
+
+    private async Task<IActorRef> StartWithTwoSecondBackoffAsync()
+    {
+        var unavailable = new FakeStore();
+        for (var i = 0; i < 2; i++)
+            unavailable.FailingOpens.Enqueue(new IOException("server down"));
+        var actor = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero, null)));
+        await AwaitFailingAsync(actor, "server down");
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await AwaitFailingAsync(actor, "server down", minFailures: 2);
+        return actor;
+    }
 
     private async Task FailWriteAsync(FakeStore.Write write, string reason)
     {
