@@ -120,8 +120,9 @@ public sealed record PlanningContext(
     /// <summary>Whether an executor has reported an attempt as running. Such an attempt is not revoked.</summary>
     public Func<AttemptId, bool> HasAttemptStarted { get; init; } = _ => false;
 
-    /// <summary>When the scheduler learned that an attempt has ended, if it has yet to apply the result.</summary>
-    public Func<AttemptId, DateTimeOffset?> GetResultAnnouncementTime { get; init; } = _ => null;
+    /// <summary>A job's attempts whose results the scheduler has yet to apply, and when it learned that they ended.</summary>
+    public Func<JobId, IReadOnlyDictionary<AttemptId, DateTimeOffset>> GetAnnouncedResults { get; init; } =
+        _ => ImmutableDictionary<AttemptId, DateTimeOffset>.Empty;
 
     /// <summary>The dependent jobs of each job.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } =

@@ -17,25 +17,35 @@ internal static class ExpectedResults
     {
         if (job.Definition is not { Overlap: OverlapPolicy.Skip or OverlapPolicy.Replace, Target.Independent: false })
             return false;
-        foreach (var open in job.Open)
-        foreach (var attempt in open.Attempts)
-            if (Include(attempt, job.Definition.Overlap, context))
+        // Each result of a large group asks this, so start from the announcements and not from the open attempts.
+        foreach (var (id, announcedAt) in context.GetAnnouncedResults(job.Name))
+            if (
+                IsRecent(announcedAt, context)
+                && job.FindOpenExecution(id.Execution)?.FindAttempt(id) is { Phase: AttemptPhase.Armed }
+            )
                 return true;
-        return false;
+        return WaitsForUnreportedNodes(job.Definition.Overlap)
+            && job.Open.Any(open => open.Attempts.Any(a => a.Phase == AttemptPhase.Armed && IsUnreported(a, context)));
     }
 
     public static bool Include(OpenAttempt attempt, OverlapPolicy policy, PlanningContext context)
     {
         if (attempt.Phase != AttemptPhase.Armed)
             return false;
-        if ((context.Now - context.GetResultAnnouncementTime(attempt.Id))?.Duration() < PlanningContext.ReconnectionPeriod)
-            return true;
-        // A run that may still be going on is replaced at once, because waiting would delay its successor.
-        if (policy != OverlapPolicy.Skip)
-            return false;
-        return Targeting.FindNode(context.Nodes, attempt.Id.Node) is { } node
+        var announced = context.GetAnnouncedResults(attempt.Id.Execution.Job);
+        return (announced.TryGetValue(attempt.Id, out var announcedAt) && IsRecent(announcedAt, context))
+            || (WaitsForUnreportedNodes(policy) && IsUnreported(attempt, context));
+    }
+
+    private static bool IsRecent(DateTimeOffset announcedAt, PlanningContext context) =>
+        (context.Now - announcedAt).Duration() < PlanningContext.ReconnectionPeriod;
+
+    // A run that may still be going on is replaced at once, because waiting would delay its successor.
+    private static bool WaitsForUnreportedNodes(OverlapPolicy policy) => policy == OverlapPolicy.Skip;
+
+    private static bool IsUnreported(OpenAttempt attempt, PlanningContext context) =>
+        Targeting.FindNode(context.Nodes, attempt.Id.Node) is { } node
             ? node.Incarnation != attempt.On && (context.Now - node.AvailableSince)?.Duration() < ReportTime
             : attempt.PlannedAt < context.SchedulerActiveSince
                 && (context.Now - context.SchedulerActiveSince).Duration() < context.DefaultNodeWaitTimeout;
-    }
 }

@@ -4,10 +4,10 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// queue behind other messages. Not durable, because ledgers restore it.</summary>
 internal sealed class AnnouncedResults(Partition partition)
 {
-    private readonly Dictionary<AttemptId, DateTimeOffset> announcementTimes = [];
+    private readonly Dictionary<JobId, Dictionary<AttemptId, DateTimeOffset>> timesByJob = [];
 
-    public DateTimeOffset? GetAnnouncementTime(AttemptId id) =>
-        announcementTimes.TryGetValue(id, out var at) ? at : null;
+    public IReadOnlyDictionary<AttemptId, DateTimeOffset> GetForJob(JobId job) =>
+        timesByJob.TryGetValue(job, out var times) ? times : ImmutableDictionary<AttemptId, DateTimeOffset>.Empty;
 
     public void AddFromLedger(NodeReady ready, DateTimeOffset now)
     {
@@ -24,14 +24,21 @@ internal sealed class AnnouncedResults(Partition partition)
                 AddIfOpen(reports.Process, report.Attempt, now);
     }
 
-    public void Remove(AttemptId id) => announcementTimes.Remove(id);
+    public void Remove(AttemptId id)
+    {
+        if (timesByJob.TryGetValue(id.Execution.Job, out var times) && times.Remove(id) && times.Count == 0)
+            timesByJob.Remove(id.Execution.Job);
+    }
 
     private void AddIfOpen(Incarnation on, AttemptId id, DateTimeOffset now)
     {
         if (
-            partition.Jobs.FindOpenAttempt(id) is { IsFinished: false } attempt
-            && partition.AttemptReports.MayReportOnAttempt(on, attempt, null)
+            partition.Jobs.FindOpenAttempt(id) is not { IsFinished: false } attempt
+            || !partition.AttemptReports.MayReportOnAttempt(on, attempt, null)
         )
-            announcementTimes[id] = now;
+            return;
+        if (!timesByJob.TryGetValue(id.Execution.Job, out var times))
+            timesByJob[id.Execution.Job] = times = [];
+        times[id] = now;
     }
 }

@@ -153,7 +153,7 @@ internal sealed class Partition(
             IsAwaitingExpectedNodes =
                 lacksRecords && !now.HasReachedDeadline(ActiveSince + NodeRecordTimeout, NodeRecordTimeout),
             HasAttemptStarted = IsAttemptStarted,
-            GetResultAnnouncementTime = AnnouncedResults.GetAnnouncementTime,
+            GetAnnouncedResults = AnnouncedResults.GetForJob,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,
