@@ -187,6 +187,36 @@ public sealed class ResultsAfterOutageSpec
     }
 
     [Fact]
+    public void A_slow_write_counts_as_lateness_if_the_results_take_the_fast_path()
+    {
+        PutJob(Placing.OneNode, OverlapPolicy.Queue, "* * * * * *");
+        Advance(1);
+        Assert.NotNull(partition.Jobs.FindFastPathJob(Job));
+        var armed = orders.OfType<Order.Arm>().Select(arm => arm.Attempt).ToList();
+        orders.Clear();
+
+        now = OutageEnd;
+        RunRound([.. armed.Select(attempt => Finished(attempt.Id, attempt.StartAt))]);
+
+        var overdue = orders.OfType<Order.Arm>().Select(arm => arm.Attempt).Where(a => a.StartAt < now).ToList();
+        Assert.NotEmpty(overdue);
+        Assert.All(overdue, attempt => Assert.Equal(attempt.StartAt, attempt.ExpectedStartAt));
+    }
+
+    [Theory]
+    [InlineData(60, true)]
+    [InlineData(120, false)]
+    public void A_late_end_is_kept_for_one_to_two_minutes(int seconds, bool isKept)
+    {
+        StartFirstRun(Placing.OneNode, OverlapPolicy.Queue);
+        now = OutageEnd;
+        RunRound(Finished(firstRun[0], FirstDue));
+        Advance(seconds);
+
+        Assert.Equal(isKept ? FirstDue : null, partition.RecentRunEnds.Find(partition.Jobs.Find(Job)!, "n1")?.EndedAt);
+    }
+
+    [Fact]
     public void An_attempt_that_never_reached_its_node_is_skipped_with_a_readable_lateness()
     {
         StartFirstRun(Placing.OneNode, OverlapPolicy.Skip);
@@ -209,12 +239,20 @@ public sealed class ResultsAfterOutageSpec
 
     private void StartFirstRun(Placing placing, OverlapPolicy overlap)
     {
+        PutJob(placing, overlap, "1 0,1 12 * * *");
+        Advance(1);
+        firstRun = [.. orders.OfType<Order.Arm>().Select(arm => arm.Attempt.Id)];
+        Assert.Equal(placing == Placing.OneNode ? 1 : 2, firstRun.Count);
+    }
+
+    private void PutJob(Placing placing, OverlapPolicy overlap, string schedule)
+    {
         partition.BeginTerm(now.AddHours(-1));
         SendLedgers(LedgerPhase.Armed);
         var job = new JobDefinition
         {
             Name = Job,
-            Schedule = ScheduleParser.Parse("1 0,1 12 * * *", null, Job),
+            Schedule = ScheduleParser.Parse(schedule, null, Job),
             Work = new ShellWork { Command = "true" },
             Overlap = overlap,
             Target = Target.AnyOneNode with
@@ -224,9 +262,6 @@ public sealed class ResultsAfterOutageSpec
             },
         };
         RunRound(new RoutedCommand(new JobCommand.Put(job), ActorRefs.Nobody));
-        Advance(1);
-        firstRun = [.. orders.OfType<Order.Arm>().Select(arm => arm.Attempt.Id)];
-        Assert.Equal(placing == Placing.OneNode ? 1 : 2, firstRun.Count);
     }
 
     private void Recover(LedgerPhase phaseOfFirstRun, DateTimeOffset? at = null)
