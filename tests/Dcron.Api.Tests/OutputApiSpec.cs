@@ -110,9 +110,9 @@ public sealed class OutputApiSpec : ApiSpec
     {
         StoreExecution();
         var following = Host.GetAsync(Path + "?follow=true");
-        await Task.Yield();
-        StoreExecution(CreateAttempt("a", 1));
+        await Until.TrueAsync("the execution is read", () => Task.FromResult(!Client.ExecutionLookups.IsEmpty));
         WriteOutput("a", 1, new OutputPart(0, "at last", 7, 0)).Complete();
+        StoreExecution(CreateAttempt("a", 1));
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         while (!following.IsCompleted)
         {

@@ -111,6 +111,7 @@ internal sealed class FakeClient : IDcronClient
         Commands.Clear();
         CalendarCommands.Clear();
         Executions.Clear();
+        ExecutionLookups.Clear();
         Calendars.Clear();
         Pauses.Clear();
         Deleted.Clear();
@@ -210,8 +211,12 @@ internal sealed class FakeClient : IDcronClient
     {
         if (HangsOnExecutionLookup)
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancel);
-        return await RespondAsync(() => Executions.GetValueOrDefault(id));
+        var found = await RespondAsync(() => Executions.GetValueOrDefault(id));
+        ExecutionLookups.Enqueue(id);
+        return found;
     }
+
+    public ConcurrentQueue<ExecutionId> ExecutionLookups { get; } = new();
 
     /// <summary>The last query passed to <see cref="SearchExecutionsAsync"/>.</summary>
     public ExecutionQuery? LastQuery { get; private set; }
