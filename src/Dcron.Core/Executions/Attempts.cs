@@ -59,8 +59,8 @@ public sealed record ArmedAttempt(
         init => startDeadline = new(value);
     }
 
-    /// <summary>When the attempt stopped waiting for another execution or a concurrency limit. Null if it did not
-    /// wait.</summary>
+    /// <summary>When the attempt's intended delay ended, or null if that is <see cref="StartAt"/>. It is later after a
+    /// wait for another execution or a concurrency limit, and earlier if an outage postponed the start time.</summary>
     public DateTimeOffset? TurnAt
     {
         get => waitEndedAt.Value;
@@ -68,7 +68,10 @@ public sealed record ArmedAttempt(
     }
 
     /// <summary>Lateness is measured from this time.</summary>
-    public DateTimeOffset ExpectedStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
+    public DateTimeOffset ExpectedStartAt => TurnAt ?? StartAt;
+
+    /// <summary>A wait for the executor's slots is measured from this time.</summary>
+    internal DateTimeOffset ReadyAt => Instants.Later(ExpectedStartAt, StartAt);
 
     /// <summary>When the scheduler chose this node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt

@@ -31,7 +31,7 @@ internal sealed class Backlog
     {
         item = items[0];
         items.RemoveAt(0);
-        return items.Count > 0 && IsAutomaticFirstAttempt(item) && now - item.Attempt.ExpectedStartAt > PacingThreshold;
+        return items.Count > 0 && IsAutomaticFirstAttempt(item) && now - item.Attempt.ReadyAt > PacingThreshold;
     }
 
     /// <summary>The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can
@@ -70,7 +70,7 @@ internal sealed class Backlog
 
     // Time spent waiting because of an overlap policy or a cluster-wide concurrency limit does not count as lateness.
     private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
-        item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ExpectedStartAt - attempt.StartAt;
+        item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ReadyAt - attempt.StartAt;
 
     // Under the misfire policies 'skip' and 'latest', a frequent job's start deadline is the misfire threshold. Once
     // the oldest attempt in such a backlog has misfired, all attempts but the latest are skipped, even those within the

@@ -200,7 +200,7 @@ internal sealed class ExecutorSlots
         foreach (var (item, why) in attempts)
         {
             Release(item);
-            var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ExpectedStartAt).TotalSeconds));
+            var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ReadyAt).TotalSeconds));
             var reason = $"misfire: it waited {DurationText.Format(waited)} for a free slot; {why}";
             skippedAttempts.Add(new SkippedAttempt(item.Attempt, reason));
         }

@@ -225,6 +225,7 @@ public sealed record Join(
                 Cause = e.Cause,
                 Silent = e.Epoch == 0,
                 RanUntilMs = e.RanUntilMs,
+                EndedAtMs = e.EndedAtMs,
             },
             e.At
         ) with
@@ -253,6 +254,9 @@ public readonly record struct ParentEnd(JobId Parent, Outcome Outcome)
 
     /// <inheritdoc cref="UndeliveredEnd.RanUntilMs"/>
     public long RanUntilMs { get; init; }
+
+    /// <inheritdoc cref="UndeliveredEnd.EndedAtMs"/>
+    public long EndedAtMs { get; init; }
 
     /// <summary>Whether the result was inferred because the upstream job had no result to report. A paused upstream job
     /// may still report a skip later.</summary>

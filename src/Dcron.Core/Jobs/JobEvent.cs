@@ -187,6 +187,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <inheritdoc cref="UndeliveredEnd.RanUntilMs"/>
         public long RanUntilMs { get; init; }
 
+        /// <inheritdoc cref="UndeliveredEnd.EndedAtMs"/>
+        public long EndedAtMs { get; init; }
+
         /// <summary>As in <see cref="UndeliveredEnd.Inputs"/>.</summary>
         public RunOverrides? Inputs { get; init; }
     }

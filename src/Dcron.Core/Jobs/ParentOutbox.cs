@@ -41,6 +41,7 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
             Cause = e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
             Again = open?.InPlaceOf is not null,
             RanUntilMs = runsAtMostOnce && open is not null ? GetEndOfRun(open) : 0,
+            EndedAtMs = open?.Attempts.Max(attempt => attempt.Result?.FinishedAt.ToUnixTimeMilliseconds()) ?? 0,
             // If the execution belongs to a deleted job whose name has been reused, the current dependent jobs may
             // belong to another team, so mask the values.
             Inputs = e.BelongsToDeletedJob ? InputInheritance.MaskAllValues(inputs) : inputs,
@@ -97,4 +98,8 @@ public sealed record UndeliveredEnd(
     /// <summary>When an at-most-once job's run ended on its executor, in Unix milliseconds, or else 0. No dependent job can
     /// have had this result earlier, whatever the store has lost.</summary>
     public long RanUntilMs { get; init; }
+
+    /// <summary>When the last attempt ended, in Unix milliseconds, or 0 if unknown. An outage delays
+    /// <see cref="At"/>, but not this time.</summary>
+    public long EndedAtMs { get; init; }
 }

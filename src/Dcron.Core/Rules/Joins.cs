@@ -39,6 +39,7 @@ public static class Joins
                     Again = end.Again,
                     Inputs = end.Inputs,
                     RanUntilMs = end.RanUntilMs,
+                    EndedAtMs = end.EndedAtMs,
                 }
             );
         }

@@ -11,7 +11,7 @@ public sealed class SlotState(SlotLimits limits)
     private const int MaxNodeRequests = 32;
 
     private readonly Dictionary<AttemptId, int> grantedSlotCounts = [];
-    private readonly Dictionary<AttemptId, DateTimeOffset> lastRequestTimes = [];
+    private readonly Dictionary<JobId, SlotWaits> waitsByJob = [];
     private readonly Dictionary<JobId, JobSlots> reportedUsageByJob = [];
 
     /// <summary>After a change, call <see cref="UpdateUsage"/> for each job whose limits differ.</summary>
@@ -35,7 +35,11 @@ public sealed class SlotState(SlotLimits limits)
 
     /// <summary>When the attempt last had an eligible node and waited only for a slot, if ever.</summary>
     public DateTimeOffset? GetLastRequestTime(AttemptId attempt) =>
-        lastRequestTimes.TryGetValue(attempt, out var at) ? at : null;
+        waitsByJob.GetValueOrDefault(attempt.Execution.Job)?.GetLastRequestTime(attempt);
+
+    /// <inheritdoc cref="SlotWaits.GetEnd"/>
+    internal DateTimeOffset? GetEndOfWait(ExecutionId execution, DateTimeOffset now) =>
+        waitsByJob.GetValueOrDefault(execution.Job)?.GetEnd(execution, now);
 
     public void GrantSlot(AttemptId attempt, int count = 1) => grantedSlotCounts[attempt] = count;
 
@@ -48,6 +52,8 @@ public sealed class SlotState(SlotLimits limits)
     /// applies during a revocation.</param>
     public JobSlots? UpdateUsage(JobId id, JobState? after, PlanningContext context, bool isSuspended = false)
     {
+        if (after?.HasAttemptInPhase(AttemptPhase.Unplaced) != true)
+            waitsByJob.Remove(id);
         var slots = ComputeUsage(id, after, context);
         if (isSuspended || after is { IsRevoking: true })
             slots = slots with { WaitingRequests = [], LaterRequestCount = 0 };
@@ -62,14 +68,10 @@ public sealed class SlotState(SlotLimits limits)
             reportedUsageByJob.Remove(id);
         else
             reportedUsageByJob[id] = slots;
-        foreach (var request in before?.WaitingRequests ?? [])
-            if (!IsUnplaced(after, request.Attempt))
-                lastRequestTimes.Remove(request.Attempt);
+        if (after is not null)
+            waitsByJob.GetValueOrDefault(id)?.RemovePlaced(after);
         return slots;
     }
-
-    private static bool IsUnplaced(JobState? job, AttemptId id) =>
-        job?.FindOpenExecution(id.Execution)?.FindAttempt(id) is { Phase: AttemptPhase.Unplaced };
 
     private JobSlots ComputeUsage(JobId id, JobState? job, PlanningContext context)
     {
@@ -102,8 +104,9 @@ public sealed class SlotState(SlotLimits limits)
                     continue;
                 if (isBound)
                     nodeRequests++;
-                else
-                    lastRequestTimes[attempt.Id] = context.Now;
+                if (!waitsByJob.TryGetValue(id, out var waits))
+                    waitsByJob[id] = waits = new();
+                waits.RecordRequest(attempt, isBound, context.Now);
                 waiting.Add(new SlotRequest(attempt.Id, attempt.StartAt, weight));
             }
         }

@@ -43,14 +43,18 @@ internal sealed class ClosedExecutions
         historyCheckTimes.Count == 0 ? null : Instants.Later(historyCheckTimes.Values.Min(), nextBatchAllowedAt);
 
     /// <param name="before">The job before the event.</param>
-    public void Apply(JobState before, JobEvent e)
+    /// <param name="turns">Null during recovery.</param>
+    public void Apply(JobState before, JobEvent e, AttemptTurns? turns = null)
     {
         if (e is JobEvent.CountersReset)
             RemoveExecutionsOfJob(before.Name);
         if (e is JobEvent.MarkedSucceeded mark)
             Add(CreateFromMarkedSucceeded(mark, before), mark.At);
         if (e is JobEvent.ExecutionEnded end && before.FindOpenExecution(end.Execution) is { } open)
-            Add(HasSingleFinalizedAttempt(before, open) ? open : WithFinalResults(before, open, end), end.At);
+            Add(
+                HasSingleFinalizedAttempt(before, open, turns) ? open : WithFinalResults(before, open, end, turns),
+                end.At
+            );
     }
 
     /// <summary>Stored as a rerun with one skipped attempt, so that success counts and durations exclude it.</summary>
@@ -192,13 +196,24 @@ internal sealed class ClosedExecutions
         historyCheckTimes.Remove(id);
     }
 
-    private static bool HasSingleFinalizedAttempt(JobState job, OpenExecution open) =>
+    private static bool HasSingleFinalizedAttempt(JobState job, OpenExecution open, AttemptTurns? turns) =>
         open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
-        && PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, only.StartAt) is null;
+        && GetExpectedStart(job, only, turns) == only.StartAt;
+
+    // A wait that the executor enforced has no turn here.
+    private static DateTimeOffset GetExpectedStart(JobState job, OpenAttempt attempt, AttemptTurns? turns) =>
+        turns?.FindTurn(attempt.Id)
+        ?? PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, attempt.StartAt)
+        ?? attempt.StartAt;
 
     // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never
     // started.
-    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end)
+    private static OpenExecution WithFinalResults(
+        JobState job,
+        OpenExecution open,
+        JobEvent.ExecutionEnded end,
+        AttemptTurns? turns
+    )
     {
         var recorded = open.Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled);
         return open with { Attempts = [.. recorded.Select(WithFinalResult)] };
@@ -206,8 +221,7 @@ internal sealed class ClosedExecutions
         OpenAttempt WithFinalResult(OpenAttempt a) =>
             a with
             {
-                StartAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, a.StartAt)
-                    ?? a.StartAt,
+                StartAt = GetExpectedStart(job, a, turns),
                 Phase = AttemptPhase.Ended,
                 Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
             };

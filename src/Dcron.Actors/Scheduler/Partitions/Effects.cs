@@ -207,8 +207,7 @@ internal static class Effects
             return;
         if (open.FindAttempt(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
             return;
-        var runEnd = partition.RecentRunEnds.Find(job, id.Node);
-        var turnAt = Turns.GetTurn(job, context, armed, hasWaited && NodeGroups.IsBoundToNode(job, open, id), runEnd);
+        var turnAt = partition.AttemptTurns.Assign(job, context, open, armed, hasWaited);
         var attempt = BuildArmedAttempt(job, execution, open.Trigger, planned, armed.PlannedAt, open, turnAt);
         partition.Nodes.QueueOrder(planned.On, new Order.Arm(attempt));
     }

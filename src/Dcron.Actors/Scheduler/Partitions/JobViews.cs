@@ -153,7 +153,8 @@ internal static class JobViews
         var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking
             ? partition.Adoption.GetAdoptionDeadline(attempt.On)
             : null;
-        return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
+        var startAt = started is null ? attempt.StartAt : partition.AttemptTurns.GetExpectedStart(job, attempt);
+        return new AttemptView(attempt.Id, state, startAt, started, attempt.Result)
         {
             Reason = GetReason(),
             PlannedAt = attempt.PlannedAt,

@@ -51,6 +51,8 @@ internal sealed class Partition(
 
     public AnnouncedResults AnnouncedResults => field ??= new(this);
 
+    public AttemptTurns AttemptTurns => field ??= new(this);
+
     public RecentRunEnds RecentRunEnds { get; } = new();
 
     /// <summary>Records that the history still needs: attempts that ended without a known start, and skipped due times.

@@ -446,8 +446,9 @@ internal sealed class PartitionRound
             if (before is not null)
             {
                 Effects.QueueHistoryRecords(partition, e, before, startedAt);
-                partition.ClosedExecutions.Apply(before, e);
+                partition.ClosedExecutions.Apply(before, e, partition.AttemptTurns);
                 partition.RecentRunEnds.Apply(before, e);
+                partition.AttemptTurns.Apply(before, e);
             }
 
             partition.DeletedJobs.Apply(before, e);
@@ -471,6 +472,7 @@ internal sealed class PartitionRound
         if (decision.Steps.Count > 0 || partition.Quarantine.GetQuarantineReason(id) is not null)
             partition.JobFeed.MarkChanged(id);
         partition.Quarantine.Release(id);
+        partition.AttemptTurns.RemoveEnded(id, decision.State);
         partition.RescheduleJob(id, decision.State, Context);
         partition.SlotUsage.UpdateJobUsage(id, decision.State, Context);
     }

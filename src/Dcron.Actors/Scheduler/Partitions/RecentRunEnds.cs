@@ -4,8 +4,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// those of independent nodes. They are kept for at least a minute, and are not durable.</summary>
 internal sealed class RecentRunEnds
 {
-    // Longer than an executor holds back a result in a burst. Within it, the scheduler's clock is the better one.
-    private static readonly TimeSpan MaxNormalDelay = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
     private Dictionary<(JobId Job, string Node), RecordedEnd> current = [];
@@ -26,7 +24,7 @@ internal sealed class RecentRunEnds
             AddIfLate(job.Name, job.FindOpenExecution(x.Execution)?.Attempts.Max(a => GetEnd(a.Result)), e.At);
         if (e is not JobEvent.AttemptFinished finished || !isIndependent || GetEnd(finished.Result) is not { } end)
             return;
-        if (e.At - end > MaxNormalDelay)
+        if (e.At - end > Turns.MaxNormalDelay)
             current[(job.Name, finished.Attempt.Node)] = new(end, e.At);
         else if (job.HasAttemptInPhase(AttemptPhase.Unplaced))
             current[(job.Name, finished.Attempt.Node)] = new(e.At, e.At);
@@ -34,7 +32,7 @@ internal sealed class RecentRunEnds
 
     public void AddIfLate(JobId job, DateTimeOffset? endedAt, DateTimeOffset recordedAt)
     {
-        if (endedAt is { } end && recordedAt - end > MaxNormalDelay)
+        if (endedAt is { } end && recordedAt - end > Turns.MaxNormalDelay)
             current[(job, "")] = new(end, recordedAt);
     }
 
