@@ -152,6 +152,12 @@ public sealed record RunTimes(
     // Starts and results are reported with a short delay.
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(2);
 
+    /// <summary>Null if no attempt has started.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
+
+    /// <summary>Whether an observation at that time was right to find it not started.</summary>
+    internal bool HadNotStartedAt(DateTimeOffset observedAt) => StartedAt >= observedAt - MaxReportDelay;
+
     public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
         // An attempt on a restarting node may have started or finished without being reported.
@@ -169,12 +175,16 @@ public sealed record RunTimes(
             Trigger.Backfill => null,
             _ => run.Attempts.Min(attempt => attempt.PlannedStartAt ?? attempt.PlannedAt),
         };
+        var startedAt = run.Attempts.Min(attempt => attempt.StartedAt);
         return new RunTimes(
             run.Id,
             run.Outcome,
-            (run.Attempts.Min(attempt => attempt.StartedAt) ?? certain) - wanted,
+            (startedAt ?? certain) - wanted,
             run.Attempts.Max(attempt => (attempt.Result?.FinishedAt ?? certain) - attempt.StartedAt),
             run.Outcome is null ? now : run.Attempts.Max(attempt => attempt.Result?.FinishedAt) ?? run.Id.Due
-        );
+        )
+        {
+            StartedAt = startedAt,
+        };
     }
 }

@@ -215,9 +215,20 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         foreach (var (kind, run, broken) in SlaRules.EvaluateRuns(job))
         {
             if (broken is null)
-                log.End(open => open.Kind == kind && run.FinishedOrObservedAt >= open.At, now, run.Id);
+                log.End(
+                    open => open.Kind == kind && run.FinishedOrObservedAt >= open.At && !WasLate(run, open),
+                    now,
+                    run.Id
+                );
             else if (run.FinishedOrObservedAt > since)
                 Report(JobFindings.FromRuns(job.Name, kind, broken, run.FinishedOrObservedAt), run);
         }
     }
+
+    // Once a manual or dependent run has started, its start delay omits a wait for a slot or an earlier run.
+    private bool WasLate(RunTimes run, IOpenFinding open) =>
+        open.Kind == AlertKind.Late
+        && open.At > job.UpdatedAt
+        && open.Execution == run.Id.ToString()
+        && run.HadNotStartedAt(open.At);
 }

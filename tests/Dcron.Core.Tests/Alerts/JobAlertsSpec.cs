@@ -246,6 +246,36 @@ public sealed class JobAlertsSpec
     }
 
     [Theory]
+    [InlineData(100, "")]
+    [InlineData(10, "recovered")]
+    public void A_run_ends_its_own_late_alert_only_if_it_had_already_started(int startedAfter, string kinds)
+    {
+        var job = JobWithSla("@manually", new Expectations { StartsWithin = TimeSpan.FromMinutes(1) });
+        var id = new ExecutionId(job.Name, Noon.AddHours(1), "m1");
+        var (raisedAt, startedAt, endedAt) = (
+            id.Due.AddSeconds(70),
+            id.Due.AddSeconds(startedAfter),
+            id.Due.AddMinutes(3)
+        );
+        var attempt = new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Unplaced, id.Due, null, null);
+        EvaluateAttempt(raisedAt);
+        Assert.Equal("late", RaisedKinds);
+        raised.Clear();
+
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", startedAt, endedAt);
+        attempt = new AttemptView(attempt.Id, AttemptState.Ended, startedAt, startedAt, result);
+        EvaluateAttempt(endedAt);
+
+        Assert.Equal(kinds, RaisedKinds);
+
+        void EvaluateAttempt(DateTimeOffset now)
+        {
+            var run = new ExecutionView(id, Trigger.Manual, 1, [attempt]) { Outcome = attempt.Result?.Outcome };
+            Evaluate(job with { RunTimings = [RunTimes.FromExecution(run, job.Definition, now)] }, now);
+        }
+    }
+
+    [Theory]
     [InlineData("0 2 * * *", 15, "")]
     [InlineData("0 2 * * *", 18, "overdue recovered")]
     [InlineData("0 2 * * *", 99, "overdue")]
