@@ -73,6 +73,9 @@ public sealed class SlotState(SlotLimits limits)
         return slots;
     }
 
+    private SlotWaits GetOrAddWaits(JobId job) =>
+        waitsByJob.TryGetValue(job, out var waits) ? waits : waitsByJob[job] = new();
+
     private JobSlots ComputeUsage(JobId id, JobState? job, PlanningContext context)
     {
         if (job is null || Limits.GetLimitNames(job.Definition) is not { IsEmpty: false } names)
@@ -99,14 +102,16 @@ public sealed class SlotState(SlotLimits limits)
 
                 left--;
                 if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is not null)
+                {
+                    GetOrAddWaits(id).RecordOverlapWait(attempt, context.Now);
                     continue;
+                }
+
                 if (PendingPlacement.CountSlotsNeeded(job, context, open, attempt) is not (> 0 and var weight))
                     continue;
                 if (isBound)
                     nodeRequests++;
-                if (!waitsByJob.TryGetValue(id, out var waits))
-                    waitsByJob[id] = waits = new();
-                waits.RecordRequest(attempt, isBound, context.Now);
+                GetOrAddWaits(id).RecordRequest(attempt, isBound, context.Now);
                 waiting.Add(new SlotRequest(attempt.Id, attempt.StartAt, weight));
             }
         }

@@ -14,16 +14,18 @@ internal sealed class SlotWaits
 
     /// <summary>Null if the execution, which gets a slot now, was never held back by a limit.</summary>
     public DateTimeOffset? GetEnd(ExecutionId execution, DateTimeOffset now) =>
-        waits.TryGetValue(execution, out var wait) ? wait.ContinueUntil(now).BlockedUntil : null;
+        waits.TryGetValue(execution, out var wait) ? wait.Observe(now).Block().BlockedUntil : null;
 
     public void RecordRequest(OpenAttempt attempt, bool isBoundToNode, DateTimeOffset now)
     {
         if (!isBoundToNode)
             lastRequestTimes[attempt.Id] = now;
-        var wait = waits.GetValueOrDefault(attempt.Id.Execution);
-        wait = wait with { SeenAt = Instants.Later(wait.SeenAt, attempt.StartAt) };
-        waits[attempt.Id.Execution] = wait.ContinueUntil(now);
+        waits[attempt.Id.Execution] = Observe(attempt, now).Block();
     }
+
+    /// <summary>An attempt behind an earlier execution requests no slot, which must not look like a gap.</summary>
+    public void RecordOverlapWait(OpenAttempt attempt, DateTimeOffset now) =>
+        waits[attempt.Id.Execution] = Observe(attempt, now);
 
     public void RemovePlaced(JobState job)
     {
@@ -35,13 +37,18 @@ internal sealed class SlotWaits
                 waits.Remove(id);
     }
 
+    private Wait Observe(OpenAttempt attempt, DateTimeOffset now)
+    {
+        var wait = waits.GetValueOrDefault(attempt.Id.Execution);
+        return (wait with { SeenAt = Instants.Later(wait.SeenAt, attempt.StartAt) }).Observe(now);
+    }
+
     private readonly record struct Wait(DateTimeOffset SeenAt, DateTimeOffset CountsFrom, DateTimeOffset? BlockedUntil)
     {
         // Just after an outage, a slot may be held by a run that ended long ago and whose result is on its way.
-        public Wait ContinueUntil(DateTimeOffset now)
-        {
-            var countsFrom = now - SeenAt > Turns.MaxNormalDelay ? now + Turns.MaxNormalDelay : CountsFrom;
-            return new(now, countsFrom, now >= countsFrom ? now : BlockedUntil);
-        }
+        public Wait Observe(DateTimeOffset now) =>
+            new(now, now - SeenAt > Turns.MaxNormalDelay ? now + Turns.MaxNormalDelay : CountsFrom, BlockedUntil);
+
+        public Wait Block() => SeenAt >= CountsFrom ? this with { BlockedUntil = SeenAt } : this;
     }
 }

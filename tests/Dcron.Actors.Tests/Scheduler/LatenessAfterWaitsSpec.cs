@@ -61,6 +61,20 @@ public sealed class LatenessAfterWaitsSpec : OutageTest
         AssertExpectedStart(Now);
     }
 
+    [Fact]
+    public void A_short_wait_for_a_slot_is_intended_after_a_wait_for_an_earlier_run()
+    {
+        PutJob(Placing.OneNode, OverlapPolicy.Queue, "1,3 0 12 * * *", UnderLimit);
+        Advance(1);
+        GrantSlot();
+        Advance(12);
+        RunRound(Finished(LastArmed.Id, Now));
+        Advance(3);
+        GrantSlot();
+
+        AssertExpectedStart(Now);
+    }
+
     // After 60 s, the due time is a catch-up.
     [Theory]
     [InlineData(Placing.OneNode, 30)]
