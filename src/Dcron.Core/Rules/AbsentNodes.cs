@@ -138,7 +138,9 @@ internal static class AbsentNodes
             attempt.StartAt < context.SchedulerActiveSince
             && context.Now < context.SchedulerActiveSince + context.DefaultNodeWaitTimeout
         )
-        || (context.AreReportsMissing && context.Now < context.SchedulerActiveSince + PlanningContext.ReconnectionPeriod);
+        || (
+            context.AreReportsMissing && context.Now < context.SchedulerActiveSince + PlanningContext.ReconnectionPeriod
+        );
 
     private static bool IsWaitOver(
         JobState job,
