@@ -220,7 +220,7 @@ public sealed class HistoryActor : UntypedActor
         _ = reading.PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
     }
 
-    // The store may be back long before the backoff ends, and whoever asks must not keep getting a past failure.
+    // The store may be back long before the backoff ends, and a caller must not keep getting a past failure.
     private void ReopenStoreEarly()
     {
         if (isBackingOff && openStoreTask.IsFaulted && clock.GetElapsedTime(failedAt) >= InitialBackoff)
