@@ -152,6 +152,46 @@ internal static class DependencySamples
                     },
                 ])
             ),
+            (
+                "pe.ended-at",
+                new PartitionEvents([
+                    new JobEvent.ParentEnded(CaféId, Noon, ManualRun, Outcome.Succeeded, 1, 2)
+                    {
+                        RanUntilMs = 3,
+                        EndedAtMs = 4,
+                    },
+                ])
+            ),
+            (
+                "js.ended-at",
+                NewJobState with
+                {
+                    DependentInbox = DependencyInbox.None with
+                    {
+                        Joins =
+                        [
+                            new Join(
+                                Noon,
+                                "",
+                                Noon,
+                                false,
+                                [new ParentEnd(CaféId, Outcome.Succeeded) { RanUntilMs = 3, EndedAtMs = 4 }]
+                            ),
+                        ],
+                    },
+                    ParentOutbox = new ParentOutbox(
+                        1,
+                        2,
+                        [
+                            new UndeliveredEnd(2, Noon, "", Outcome.Succeeded, Noon, [CaféId])
+                            {
+                                RanUntilMs = 5,
+                                EndedAtMs = 6,
+                            },
+                        ]
+                    ),
+                }
+            ),
             ("cx.inPlaceOf", new JobCommand.Run(BackupId, "k00ff") { InPlaceOf = ScheduledRun }),
             (
                 "rat.inPlaceOf",

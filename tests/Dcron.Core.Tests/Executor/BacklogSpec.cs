@@ -75,6 +75,26 @@ public sealed class BacklogSpec
         Assert.Equal([120.0, 60.0], waiting);
     }
 
+    [Theory]
+    [InlineData(-600, 90, "1m30s")]
+    [InlineData(0, 90, "1m30s")]
+    [InlineData(20, 90, "1m10s")]
+    [InlineData(-600, 30, null)]
+    [InlineData(40, 90, null)]
+    public void Counts_the_wait_from_the_later_of_the_start_time_and_the_turn(int turn, int seconds, string? waited)
+    {
+        var attempt = story.CreateAttempt("hung", Trigger.Schedule);
+        story.Arm(attempt with { TurnAt = story.Now.AddSeconds(turn), StartBy = story.Now.AddMinutes(1) });
+        story.Advance(seconds);
+
+        var first = story.Running[0];
+        story.FinishRunning(running => running == first);
+
+        string[] expected = waited is null ? [] : [$"misfire: it waited {waited} for a free slot"];
+        Assert.Equal(expected, story.Skipped.Select(skip => skip.Reason.Split(';')[0]));
+        Assert.Equal(waited is null ? 1 : 0, story.Started.Count);
+    }
+
     [Fact]
     public void Starts_the_only_due_time_of_an_idle_job_however_late()
     {

@@ -186,6 +186,21 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
+    public void Clears_only_the_slot_request_of_an_execution_that_ends_without_a_slot()
+    {
+        var story = CreateStory(LimitedJob);
+        story.At(1).Run("m1");
+        story.At(2).Run("m2");
+        var waiting = story.Job.Open.Select(open => open.Attempts.Single().Id).ToList();
+        story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext);
+
+        story.Send(new JobCommand.Kill(waiting[0].Execution, "killed"));
+        story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext);
+
+        Assert.Equal([null, Story.Noon.AddSeconds(2)], waiting.Select(story.Slots.GetLastRequestTime));
+    }
+
+    [Fact]
     public void At_most_a_thousand_executions_wait_for_a_slot()
     {
         var story = CreateStory(LimitedJob with { Schedule = Story.Definition("@every 1s").Schedule });
