@@ -172,13 +172,12 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
         };
     }
 
-    private static IEnumerable<RunTimes> GetOpenRunTimes(JobState job, Partition partition, DateTimeOffset now)
-    {
-        var runs = JobViews
-            .CreateOpenExecutionViews(job, partition, now)
-            .Where(open => !job.BelongsToDeletedJob(open.Id));
-        return runs.Select(open => RunTimes.FromExecution(open, job.Definition, now));
-    }
+    private static IEnumerable<RunTimes> GetOpenRunTimes(JobState job, Partition partition, DateTimeOffset now) =>
+        from open in job.Open
+        where !job.BelongsToDeletedJob(open.Id)
+        let view = JobViews.CreateOpenExecutionView(job, open, partition, now)
+        let readyAt = open.Attempts.Min(attempt => (DateTimeOffset?)attempt.StartAt)
+        select RunTimes.FromExecution(view, job.Definition, now, readyAt);
 
     private static ImmutableArray<string> FindDownstreamJobs(JobId job, Partition partition)
     {

@@ -185,7 +185,8 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
             raised.Add(latest);
             Replace(firing, stored);
         }
-        else if ((stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing))
+        // A late alert names the latest late run, so that the end of that run is not taken for a recovery.
+        else if ((stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing) || alert.Kind == AlertKind.Late)
             Replace(firing, stored with { NodeCount = firing.NodeCount });
     }
 

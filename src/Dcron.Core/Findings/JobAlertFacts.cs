@@ -158,22 +158,30 @@ public sealed record RunTimes(
     /// <summary>Whether an observation at that time was right to find it not started.</summary>
     internal bool HadNotStartedAt(DateTimeOffset observedAt) => StartedAt >= observedAt - MaxReportDelay;
 
-    public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
+    /// <param name="readyAt">The start time before any wait for a slot or an earlier run. The view of a started attempt
+    /// has the end of that wait instead, and a finished execution keeps only that.</param>
+    public static RunTimes FromExecution(
+        ExecutionView run,
+        JobDefinition job,
+        DateTimeOffset now,
+        DateTimeOffset? readyAt = null
+    )
     {
         // An attempt on a restarting node may have started or finished without being reported.
         var isReported = run.Outcome is null && run.Attempts.All(attempt => attempt.NodeRestartDeadline is null);
         DateTimeOffset? certain = isReported ? now - MaxReportDelay : null;
+        var planned = Instants.Earliest(readyAt, run.Attempts.Min(attempt => attempt.PlannedStartAt));
         var wanted = run.Trigger switch
         {
             // The first node's start offset does not count as a delay. A start planned beyond the jitter, such as a
             // catch-up run, is late by the excess.
             Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets => Instants.Earliest(
-                run.Attempts.Min(attempt => attempt.PlannedStartAt),
+                planned,
                 run.Id.Due + job.Jitter
             ),
             Trigger.Schedule or Trigger.CatchUp => job.GetPlannedStart(run.Id.Due),
             Trigger.Backfill => null,
-            _ => run.Attempts.Min(attempt => attempt.PlannedStartAt ?? attempt.PlannedAt),
+            _ => planned ?? run.Attempts.Min(attempt => attempt.PlannedAt),
         };
         var startedAt = run.Attempts.Min(attempt => attempt.StartedAt);
         return new RunTimes(

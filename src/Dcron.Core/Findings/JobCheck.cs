@@ -225,10 +225,10 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         }
     }
 
-    // Once a manual or dependent run has started, its start delay omits a wait for a slot or an earlier run.
+    // Once a manual or dependent run has ended, its start delay omits a wait for a slot or an earlier run.
     private bool WasLate(RunTimes run, IOpenFinding open) =>
         open.Kind == AlertKind.Late
         && open.At > job.UpdatedAt
         && open.Execution == run.Id.ToString()
-        && run.HadNotStartedAt(open.At);
+        && (run.HadNotStartedAt(open.At) || SlaRules.IsReportedLateStart(open.Cause));
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Definitions;
@@ -46,6 +47,21 @@ public sealed class LatenessAfterWaitsSpec : OutageTest
 
         Assert.Equal(Now, Partition.ClosedExecutions.Find(LastArmed.Id.Execution, Now)?.Attempts.Single().StartAt);
         Assert.Null(Partition.AttemptTurns.FindTurn(LastArmed.Id));
+    }
+
+    [Theory]
+    [MemberData(nameof(Placings))]
+    public void A_wait_for_a_slot_counts_against_the_SLA_of_a_manual_run_that_has_started(Placing placing)
+    {
+        var expect = new Expectations { StartsWithin = TimeSpan.FromSeconds(19) };
+        PutJob(placing, OverlapPolicy.Allow, "@manually", job => UnderLimit(job) with { Expect = expect });
+        RunRound(new RoutedCommand(new JobCommand.Run(Job, "m1"), ActorRefs.Nobody));
+        Advance(20);
+        GrantSlot();
+        AssertExpectedStart(Now);
+
+        var facts = AlertFactsReader.CreateFacts(Partition.Jobs.Find(Job)!, Partition, Now);
+        Assert.Equal(TimeSpan.FromSeconds(20), Assert.Single(facts.RunTimings).StartDelay);
     }
 
     [Fact]

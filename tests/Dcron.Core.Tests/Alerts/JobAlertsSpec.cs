@@ -246,33 +246,37 @@ public sealed class JobAlertsSpec
     }
 
     [Theory]
-    [InlineData(100, "")]
-    [InlineData(10, "recovered")]
+    [InlineData(100, "late")]
+    [InlineData(10, "late recovered")]
     public void A_run_ends_its_own_late_alert_only_if_it_had_already_started(int startedAfter, string kinds)
     {
-        var job = JobWithSla("@manually", new Expectations { StartsWithin = TimeSpan.FromMinutes(1) });
-        var id = new ExecutionId(job.Name, Noon.AddHours(1), "m1");
-        var (raisedAt, startedAt, endedAt) = (
-            id.Due.AddSeconds(70),
-            id.Due.AddSeconds(startedAfter),
-            id.Due.AddMinutes(3)
-        );
-        var attempt = new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Unplaced, id.Due, null, null);
-        EvaluateAttempt(raisedAt);
-        Assert.Equal("late", RaisedKinds);
-        raised.Clear();
-
-        var result = new AttemptResult(Outcome.Succeeded, 0, "", startedAt, endedAt);
-        attempt = new AttemptView(attempt.Id, AttemptState.Ended, startedAt, startedAt, result);
-        EvaluateAttempt(endedAt);
+        EvaluateManualRun(hour: 1, seenAfter: 70, startedAfter: null);
+        EvaluateManualRun(hour: 1, seenAfter: 180, startedAfter, hasEnded: true);
 
         Assert.Equal(kinds, RaisedKinds);
+    }
 
-        void EvaluateAttempt(DateTimeOffset now)
+    [Fact]
+    public void A_run_that_is_first_checked_after_its_wait_for_a_slot_is_late_until_the_next_starts_on_time()
+    {
+        EvaluateManualRun(hour: 1, seenAfter: 90, startedAfter: 65);
+        EvaluateManualRun(hour: 1, seenAfter: 180, startedAfter: 65, hasEnded: true);
+        Assert.Equal("it started 1m5s late; expected to start within 1m", Assert.Single(raised).Cause);
+
+        EvaluateManualRun(hour: 2, seenAfter: 180, startedAfter: 1, hasEnded: true);
+        Assert.Equal("late recovered", RaisedKinds);
+    }
+
+    [Fact]
+    public void A_second_late_run_neither_repeats_nor_ends_the_alert()
+    {
+        foreach (var hour in new[] { 1, 2 })
         {
-            var run = new ExecutionView(id, Trigger.Manual, 1, [attempt]) { Outcome = attempt.Result?.Outcome };
-            Evaluate(job with { RunTimings = [RunTimes.FromExecution(run, job.Definition, now)] }, now);
+            EvaluateManualRun(hour, seenAfter: 70, startedAfter: null);
+            EvaluateManualRun(hour, seenAfter: 180, startedAfter: 100, hasEnded: true);
         }
+
+        Assert.Equal("late", RaisedKinds);
     }
 
     [Theory]
@@ -483,6 +487,26 @@ public sealed class JobAlertsSpec
         };
 
     private void Evaluate(Story story) => Evaluate(ToAlertFacts(story.Job, story.Events), story.Now);
+
+    /// <summary>The run is requested on the hour, must start within a minute, and waits for a slot until it starts.</summary>
+    private void EvaluateManualRun(int hour, int seenAfter, int? startedAfter, bool hasEnded = false)
+    {
+        var job = JobWithSla("@manually", new Expectations { StartsWithin = TimeSpan.FromMinutes(1) });
+        var id = new ExecutionId(job.Name, Noon.AddHours(hour), $"m{hour}");
+        var now = id.Due.AddSeconds(seenAfter);
+        DateTimeOffset? startedAt = startedAfter is { } seconds ? id.Due.AddSeconds(seconds) : null;
+        var result = hasEnded ? new AttemptResult(Outcome.Succeeded, 0, "", startedAt, now) : null;
+        var attempt = new AttemptView(
+            new AttemptId(id, "n1", 1),
+            AttemptState.Running,
+            startedAt ?? id.Due,
+            startedAt,
+            result
+        );
+        var run = new ExecutionView(id, Trigger.Manual, 1, [attempt]) { Outcome = result?.Outcome };
+        var times = RunTimes.FromExecution(run, job.Definition, now, readyAt: hasEnded ? null : id.Due);
+        Evaluate(job with { RunTimings = [times] }, now);
+    }
 
     private void Evaluate(JobAlertFacts job, DateTimeOffset now)
     {
