@@ -176,8 +176,7 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
         from open in job.Open
         where !job.BelongsToDeletedJob(open.Id)
         let view = JobViews.CreateOpenExecutionView(job, open, partition, now)
-        let readyAt = open.Attempts.Min(attempt => (DateTimeOffset?)attempt.StartAt)
-        select RunTimes.FromExecution(view, job.Definition, now, readyAt);
+        select RunTimes.FromExecution(view, job.Definition, now, open.ReadyAt);
 
     private static ImmutableArray<string> FindDownstreamJobs(JobId job, Partition partition)
     {

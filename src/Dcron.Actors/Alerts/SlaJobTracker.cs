@@ -82,8 +82,7 @@ internal sealed class SlaJobTracker(AlertFactsReader factsReader, Func<IDcronCli
         var limit = job.RunTimings.Length + (2 * SlaRules.MaxBaselineRuns);
         var page = await getClient()
             .ListExecutionsAsync(job.Name, null, limit, cancel, summarized: job.Definition.Target.Nodes != 1);
-        var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
-        known.FinishedRuns = [.. ended.Select(run => RunTimes.FromExecution(run, job.Definition, now))];
+        known.FinishedRuns = [.. RunTimes.FromHistory(page.Items, job, now)];
         known.LatestResultAtHistoryRead = job.LastOutcomes.FirstOrDefault();
     }
 

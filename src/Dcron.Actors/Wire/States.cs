@@ -299,17 +299,25 @@ internal static partial class WireMapper
         return new Counters(tally.Succeeded, tally.Failed, lastSuccess, lastFailure) { Durations = durations };
     }
 
-    public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>
-        new()
+    public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job)
+    {
+        var proto = new Proto.LastOutcome
         {
             Execution = last.Execution.ToProto(job),
             Outcome = MapEnum(last.Outcome),
             Reason = last.Reason,
             At = ToMillis(last.At),
         };
+        if (last.ReadyAt is { } readyAt)
+            proto.ReadyAt = ToMillis(readyAt);
+        return proto;
+    }
 
     public static LastOutcome ToCore(this Proto.LastOutcome last, JobId job) =>
-        new(last.Execution.ToCore(job), MapEnum(last.Outcome), last.Reason, ToInstant(last.At));
+        new(last.Execution.ToCore(job), MapEnum(last.Outcome), last.Reason, ToInstant(last.At))
+        {
+            ReadyAt = ToInstant(last.HasReadyAt, last.ReadyAt),
+        };
 
     public static Proto.RecentRun ToProto(RecentRun run, JobId job)
     {

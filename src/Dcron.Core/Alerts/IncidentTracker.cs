@@ -185,8 +185,7 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
             raised.Add(latest);
             Replace(firing, stored);
         }
-        // A late alert names the latest late run, so that the end of that run is not taken for a recovery.
-        else if ((stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing) || alert.Kind == AlertKind.Late)
+        else if ((stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing))
             Replace(firing, stored with { NodeCount = firing.NodeCount });
     }
 

@@ -137,8 +137,8 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, MissReason S
 
 /// <summary>The timings of one execution, for SLA evaluation.</summary>
 /// <param name="Outcome">Null while the execution is unfinished.</param>
-/// <param name="StartDelay">The start delay, or the delay so far if it has not started. Null if it has no planned start or
-/// will never start.</param>
+/// <param name="StartDelay">The start delay, or the delay so far if it has not started. Null if its planned start is
+/// unknown, or it will never start.</param>
 /// <param name="Duration">The duration of its longest attempt so far. Null if none has started.</param>
 /// <param name="FinishedOrObservedAt">When it finished, or when it was observed unfinished.</param>
 public sealed record RunTimes(
@@ -152,14 +152,28 @@ public sealed record RunTimes(
     // Starts and results are reported with a short delay.
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>Null if no attempt has started.</summary>
-    public DateTimeOffset? StartedAt { get; init; }
+    /// <summary>The timings of the finished runs in a job's history, except those that ended after the facts were
+    /// read.</summary>
+    public static IEnumerable<RunTimes> FromHistory(
+        IEnumerable<ExecutionView> runs,
+        JobAlertFacts job,
+        DateTimeOffset now
+    )
+    {
+        foreach (var run in runs.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt)))
+        {
+            if (job.UnfinishedExecutionIds.Contains(run.Id))
+                continue;
+            var end = job.LastOutcomes.FirstOrDefault(last => last.Execution == run.Id);
+            var times = FromExecution(run, job.Definition, now, end?.ReadyAt);
+            // Without its ready time, a run that waited would seem to have started on time.
+            var isDelayUnknown = end is null && run.Trigger is Trigger.Manual or Trigger.After;
+            yield return isDelayUnknown ? times with { StartDelay = null } : times;
+        }
+    }
 
-    /// <summary>Whether an observation at that time was right to find it not started.</summary>
-    internal bool HadNotStartedAt(DateTimeOffset observedAt) => StartedAt >= observedAt - MaxReportDelay;
-
-    /// <param name="readyAt">The start time before any wait for a slot or an earlier run. The view of a started attempt
-    /// has the end of that wait instead, and a finished execution keeps only that.</param>
+    /// <param name="readyAt">See <see cref="OpenExecution.ReadyAt"/>. The view of a started attempt has the end of its
+    /// wait instead.</param>
     public static RunTimes FromExecution(
         ExecutionView run,
         JobDefinition job,
@@ -183,16 +197,12 @@ public sealed record RunTimes(
             Trigger.Backfill => null,
             _ => planned ?? run.Attempts.Min(attempt => attempt.PlannedAt),
         };
-        var startedAt = run.Attempts.Min(attempt => attempt.StartedAt);
         return new RunTimes(
             run.Id,
             run.Outcome,
-            (startedAt ?? certain) - wanted,
+            (run.Attempts.Min(attempt => attempt.StartedAt) ?? certain) - wanted,
             run.Attempts.Max(attempt => (attempt.Result?.FinishedAt ?? certain) - attempt.StartedAt),
             run.Outcome is null ? now : run.Attempts.Max(attempt => attempt.Result?.FinishedAt) ?? run.Id.Due
-        )
-        {
-            StartedAt = startedAt,
-        };
+        );
     }
 }

@@ -71,7 +71,7 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
     private void CheckResults(DateTimeOffset seen)
     {
         var ends = job
-            .RecentFailures.Where(one => !job.LastOutcomes.Contains(one.Result) && !IsReplacedByCatchUpRun(one))
+            .RecentFailures.Where(one => !IsAmongLastOutcomes(one.Result) && !IsReplacedByCatchUpRun(one))
             .Concat(job.EarlyFailures)
             .Select(one => (End: one.Result, Failure: (RunFailure?)one))
             .Concat(job.LastOutcomes.Reverse().Select(end => (End: end, Failure: RunFailure.FromOutcome(end))))
@@ -115,6 +115,10 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
                 log.ApplyResult(ended, () => log.Open(partial));
         }
     }
+
+    // A result that was built from an event has no ready time.
+    private bool IsAmongLastOutcomes(LastOutcome result) =>
+        job.LastOutcomes.Any(end => end with { ReadyAt = null } == result);
 
     // The consecutive failure count is known only for the latest failure. The threshold does not apply to an alert that
     // is already firing.
@@ -215,20 +219,9 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         foreach (var (kind, run, broken) in SlaRules.EvaluateRuns(job))
         {
             if (broken is null)
-                log.End(
-                    open => open.Kind == kind && run.FinishedOrObservedAt >= open.At && !WasLate(run, open),
-                    now,
-                    run.Id
-                );
+                log.End(open => open.Kind == kind && run.FinishedOrObservedAt >= open.At, now, run.Id);
             else if (run.FinishedOrObservedAt > since)
                 Report(JobFindings.FromRuns(job.Name, kind, broken, run.FinishedOrObservedAt), run);
         }
     }
-
-    // Once a manual or dependent run has ended, its start delay omits a wait for a slot or an earlier run.
-    private bool WasLate(RunTimes run, IOpenFinding open) =>
-        open.Kind == AlertKind.Late
-        && open.At > job.UpdatedAt
-        && open.Execution == run.Id.ToString()
-        && (run.HadNotStartedAt(open.At) || SlaRules.IsReportedLateStart(open.Cause));
 }

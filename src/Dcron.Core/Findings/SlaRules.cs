@@ -14,14 +14,8 @@ public static class SlaRules
 
     private const int MinBaselineRuns = 5;
 
-    private const string StartedLatePrefix = "it started ";
-
     // Smaller deviations are ignored: a 2 s job that takes 5 s only indicates a busy machine.
     private static readonly TimeSpan DurationTolerance = TimeSpan.FromSeconds(30);
-
-    /// <summary>Whether a late alert was raised for a reported start, which no later report can disprove.</summary>
-    internal static bool IsReportedLateStart(string cause) =>
-        cause.StartsWith(StartedLatePrefix, StringComparison.Ordinal);
 
     /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
     public static DateTimeOffset? FindLastDeadline(JobDefinition job, DateTimeOffset now)
@@ -160,7 +154,7 @@ public static class SlaRules
         {
             var what = start.Duration is null
                 ? "it has not started"
-                : $"{StartedLatePrefix}{FormatElapsed(start.StartDelay!.Value)} late";
+                : $"it started {FormatElapsed(start.StartDelay!.Value)} late";
             var breach = start.StartDelay > within ? $"{what}; expected to start within {FormatElapsed(within)}" : null;
             yield return (AlertKind.Late, start, breach);
         }

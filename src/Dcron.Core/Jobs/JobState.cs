@@ -460,13 +460,19 @@ public sealed record JobState
         // RemoveAt would leave each idle job with an empty array of its own.
         if (remaining.IsEmpty)
             remaining = [];
+        var needsReadyTime =
+            Definition.Expect.StartsWithin is not null && open?.Trigger is Trigger.Manual or Trigger.After;
+        var last = new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At)
+        {
+            ReadyAt = needsReadyTime ? open?.ReadyAt : null,
+        };
         var next = BelongsToDeletedJob(e.Execution)
             ? this with
             {
                 Open = remaining,
                 EndedAhead = endedAhead,
             }
-            : RecordOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At), remaining, endedAhead);
+            : RecordOutcome(last, remaining, endedAhead);
         if (
             open is not null
             && NodesToRepair.AfterExecution(this, open, e.Outcome) is var nodes

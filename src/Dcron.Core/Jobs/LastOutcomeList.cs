@@ -3,7 +3,12 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Core.Jobs;
 
-public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At);
+public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At)
+{
+    /// <summary>The <see cref="OpenExecution.ReadyAt"/> of a manual or dependent run whose job limits the start delay,
+    /// or else null. The history has only the end of a wait.</summary>
+    public DateTimeOffset? ReadyAt { get; init; }
+}
 
 /// <summary>A job's latest outcomes, newest first. Every job keeps such a list until its next run, so the success of a
 /// scheduled run is stored as two numbers instead of an object.</summary>
@@ -66,7 +71,8 @@ public readonly struct LastOutcomeList : IReadOnlyList<LastOutcome>
     private readonly record struct Entry(long DueTicks, long EndTicks, LastOutcome? Unpacked)
     {
         public static Entry From(LastOutcome last, JobId job) =>
-            last is { Outcome: Outcome.Succeeded, Reason: "", Execution.Suffix: "" } && last.Execution.Job == job
+            last is { Outcome: Outcome.Succeeded, Reason: "", Execution.Suffix: "", ReadyAt: null }
+            && last.Execution.Job == job
                 ? new(last.Execution.Due.UtcTicks, last.At.UtcTicks, null)
                 : new(0, 0, last);
 

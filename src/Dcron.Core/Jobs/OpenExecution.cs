@@ -38,6 +38,9 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
 
     public DateTimeOffset Due => Id.Due;
 
+    /// <summary>The first start time, before any wait for a slot or an earlier run.</summary>
+    public DateTimeOffset? ReadyAt => Attempts.Min(attempt => (DateTimeOffset?)attempt.StartAt);
+
     public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
 
     /// <summary>Whether a user requested this run, for now or for a past due time.</summary>

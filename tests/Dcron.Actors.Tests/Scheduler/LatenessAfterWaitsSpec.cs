@@ -65,6 +65,30 @@ public sealed class LatenessAfterWaitsSpec : OutageTest
     }
 
     [Fact]
+    public void A_finished_dependent_run_keeps_the_ready_time_of_its_first_attempt()
+    {
+        var expect = new Expectations { StartsWithin = TimeSpan.FromSeconds(19) };
+        PutJobWithDependent(job => UnderLimit(job) with { Expect = expect, Retry = job.Retry with { Attempts = 2 } });
+        Advance(5);
+        FinishUpstreamRun(Now);
+        var readyAt = Now;
+        Advance(20);
+        GrantSlot();
+        var node = Nodes.Single(node => node.Name == LastArmed.Id.Node);
+        RunRound(
+            new NodeReports(
+                node.Incarnation,
+                [new Report.Finished(LastArmed.Id, new AttemptResult(Outcome.Failed, 1, "", Now, Now))]
+            )
+        );
+        Advance(60);
+        RunRound(Finished(LastArmed.Id, Now));
+        RestartPartition(Now);
+
+        Assert.Equal((2, readyAt), (LastArmed.Id.Number, Assert.Single(Partition.Jobs.Find(Dependent)!.Last).ReadyAt));
+    }
+
+    [Fact]
     public void The_next_node_of_a_rolling_run_is_late_from_its_own_slot()
     {
         PutJob(Placing.Group, OverlapPolicy.Allow, Daily, UnderLimit);
@@ -161,21 +185,11 @@ public sealed class LatenessAfterWaitsSpec : OutageTest
     [InlineData(85, true, true)]
     public void A_dependent_job_is_late_from_the_real_end_of_its_upstream_run(int delay, bool isLimited, bool isLate)
     {
-        PutJob(Placing.OneNode, OverlapPolicy.Allow, Daily, job => job with { OnLost = OnLost.Rerun });
-        var dependent = Partition.Jobs.Find(Job)!.Definition with
-        {
-            Name = Dependent,
-            Schedule = new AfterSchedule([Job], AfterOn.Success, AfterJoin.All),
-        };
-        RunRound(
-            new RoutedCommand(new JobCommand.Put(isLimited ? UnderLimit(dependent) : dependent), ActorRefs.Nobody)
-        );
-        Partition.Dependencies.DependentsByParent = Partition.Dependencies.DependentsByParent.Add(Job, [Dependent]);
+        PutJobWithDependent(job => isLimited ? UnderLimit(job) : job);
         Advance(5);
         var end = Now;
         Now += TimeSpan.FromSeconds(delay);
-        RunRound(Finished(LastArmed.Id, end));
-        RunRound([.. Partition.UndeliveredParentResults.TakeMessagesToSend(Partition.Jobs, Now)]);
+        FinishUpstreamRun(end);
         if (isLimited)
             GrantSlot();
 
@@ -184,6 +198,24 @@ public sealed class LatenessAfterWaitsSpec : OutageTest
     }
 
     private static JobDefinition UnderLimit(JobDefinition job) => job with { Labels = job.Labels.Add("pool", "db") };
+
+    private void PutJobWithDependent(Func<JobDefinition, JobDefinition> edit)
+    {
+        PutJob(Placing.OneNode, OverlapPolicy.Allow, Daily, job => job with { OnLost = OnLost.Rerun });
+        var dependent = Partition.Jobs.Find(Job)!.Definition with
+        {
+            Name = Dependent,
+            Schedule = new AfterSchedule([Job], AfterOn.Success, AfterJoin.All),
+        };
+        RunRound(new RoutedCommand(new JobCommand.Put(edit(dependent)), ActorRefs.Nobody));
+        Partition.Dependencies.DependentsByParent = Partition.Dependencies.DependentsByParent.Add(Job, [Dependent]);
+    }
+
+    private void FinishUpstreamRun(DateTimeOffset end)
+    {
+        RunRound(Finished(LastArmed.Id, end));
+        RunRound([.. Partition.UndeliveredParentResults.TakeMessagesToSend(Partition.Jobs, Now)]);
+    }
 
     private void GrantSlot()
     {

@@ -192,6 +192,13 @@ internal static class DependencySamples
                     ),
                 }
             ),
+            (
+                "js.ready-at",
+                NewJobState with
+                {
+                    Last = [new LastOutcome(ScheduledRun, Outcome.Succeeded, "", Noon) { ReadyAt = BeforeNoon }],
+                }
+            ),
             ("cx.inPlaceOf", new JobCommand.Run(BackupId, "k00ff") { InPlaceOf = ScheduledRun }),
             (
                 "rat.inPlaceOf",

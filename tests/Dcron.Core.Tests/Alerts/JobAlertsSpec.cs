@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -14,6 +15,11 @@ public sealed class JobAlertsSpec
 {
     private static readonly DateTimeOffset Noon = Story.Noon;
     private static readonly Expectations DoneBySix = new() { DoneBy = new TimeOnly(6, 0), TimeZone = "Europe/Berlin" };
+
+    private static readonly JobDefinition ManualJobWithSla = Story.Definition("@manually") with
+    {
+        Expect = new Expectations { StartsWithin = TimeSpan.FromMinutes(1) },
+    };
 
     private readonly AlertState state = new("test");
     private readonly List<Alert> raised = [];
@@ -246,34 +252,60 @@ public sealed class JobAlertsSpec
     }
 
     [Theory]
-    [InlineData(100, "late")]
-    [InlineData(10, "late recovered")]
-    public void A_run_ends_its_own_late_alert_only_if_it_had_already_started(int startedAfter, string kinds)
+    [InlineData("30", "")]
+    [InlineData("61", "late")]
+    [InlineData("100 61", "late")]
+    [InlineData("100 61 30", "late recovered")]
+    public void The_waits_of_finished_manual_runs_raise_and_end_a_late_alert(string waits, string kinds)
     {
-        EvaluateManualRun(hour: 1, seenAfter: 70, startedAfter: null);
-        EvaluateManualRun(hour: 1, seenAfter: 180, startedAfter, hasEnded: true);
+        var story = Story.Create(ManualJobWithSla);
+        foreach (var wait in waits.Split(' '))
+            EvaluateFinishedRun(story, RunAfterWait(story, int.Parse(wait, CultureInfo.InvariantCulture)));
+
+        Assert.Equal(kinds, RaisedKinds);
+    }
+
+    [Theory]
+    [InlineData(60, "late")]
+    [InlineData(70, "late")]
+    [InlineData(120, "late recovered")]
+    public void An_edit_ends_a_late_alert_only_if_it_allows_the_wait(int startsWithin, string kinds)
+    {
+        var story = Story.Create(ManualJobWithSla);
+        var run = RunAfterWait(story, 100);
+        EvaluateFinishedRun(story, run);
+
+        var expect = new Expectations { StartsWithin = TimeSpan.FromSeconds(startsWithin) };
+        story.At(200).Put(ManualJobWithSla with { Description = "edited", Expect = expect });
+        EvaluateFinishedRun(story, run);
 
         Assert.Equal(kinds, RaisedKinds);
     }
 
     [Fact]
-    public void A_run_that_is_first_checked_after_its_wait_for_a_slot_is_late_until_the_next_starts_on_time()
+    public void A_run_that_ended_after_the_facts_were_read_is_not_taken_from_the_history()
     {
-        EvaluateManualRun(hour: 1, seenAfter: 90, startedAfter: 65);
-        EvaluateManualRun(hour: 1, seenAfter: 180, startedAfter: 65, hasEnded: true);
-        Assert.Equal("it started 1m5s late; expected to start within 1m", Assert.Single(raised).Cause);
+        var run = RunAfterWait(Story.Create(ManualJobWithSla), 100);
+        var job = new JobAlertFacts(ManualJobWithSla, Noon, Noon, []) { UnfinishedExecutionIds = [run.Id] };
 
-        EvaluateManualRun(hour: 2, seenAfter: 180, startedAfter: 1, hasEnded: true);
-        Assert.Equal("late recovered", RaisedKinds);
+        Assert.Empty(RunTimes.FromHistory([run], job, Noon.AddHours(1)));
     }
 
     [Fact]
-    public void A_second_late_run_neither_repeats_nor_ends_the_alert()
+    public void A_late_alert_outlasts_runs_that_are_killed_before_they_start()
     {
-        foreach (var hour in new[] { 1, 2 })
+        var story = Story.Create(ManualJobWithSla);
+        var run = RunAfterWait(story, 100);
+        EvaluateFinishedRun(story, run);
+
+        for (var i = 0; i < JobState.MaxLastOutcomes; i++)
         {
-            EvaluateManualRun(hour, seenAfter: 70, startedAfter: null);
-            EvaluateManualRun(hour, seenAfter: 180, startedAfter: 100, hasEnded: true);
+            story.At(200 + i).Run($"k{i}");
+            story.FinishWith(
+                story.Job.Open[0].Attempts[0].Id,
+                new AttemptResult(Outcome.Cancelled, null, "", null, story.Now)
+            );
+            EvaluateFinishedRun(story, run);
         }
 
         Assert.Equal("late", RaisedKinds);
@@ -488,24 +520,23 @@ public sealed class JobAlertsSpec
 
     private void Evaluate(Story story) => Evaluate(ToAlertFacts(story.Job, story.Events), story.Now);
 
-    /// <summary>The run is requested on the hour, must start within a minute, and waits for a slot until it starts.</summary>
-    private void EvaluateManualRun(int hour, int seenAfter, int? startedAfter, bool hasEnded = false)
+    /// <summary>Returns the run as the history has it: the expected start is the end of the wait.</summary>
+    private static ExecutionView RunAfterWait(Story story, int seconds)
     {
-        var job = JobWithSla("@manually", new Expectations { StartsWithin = TimeSpan.FromMinutes(1) });
-        var id = new ExecutionId(job.Name, Noon.AddHours(hour), $"m{hour}");
-        var now = id.Due.AddSeconds(seenAfter);
-        DateTimeOffset? startedAt = startedAfter is { } seconds ? id.Due.AddSeconds(seconds) : null;
-        var result = hasEnded ? new AttemptResult(Outcome.Succeeded, 0, "", startedAt, now) : null;
-        var attempt = new AttemptView(
-            new AttemptId(id, "n1", 1),
-            AttemptState.Running,
-            startedAt ?? id.Due,
-            startedAt,
-            result
-        );
-        var run = new ExecutionView(id, Trigger.Manual, 1, [attempt]) { Outcome = result?.Outcome };
-        var times = RunTimes.FromExecution(run, job.Definition, now, readyAt: hasEnded ? null : id.Due);
-        Evaluate(job with { RunTimings = [times] }, now);
+        story.Now = story.Now.AddSeconds(1);
+        story.Run($"m{story.Events.Count}");
+        var id = story.Job.Open[0].Attempts[0].Id;
+        story.Now = story.Now.AddSeconds(seconds);
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", story.Now, story.Now);
+        story.FinishWith(id, result);
+        var attempt = new AttemptView(id, AttemptState.Ended, story.Now, story.Now, result);
+        return new ExecutionView(id.Execution, Trigger.Manual, 1, [attempt]) { Outcome = result.Outcome };
+    }
+
+    private void EvaluateFinishedRun(Story story, ExecutionView run)
+    {
+        var job = new JobAlertFacts(story.Job.Definition, story.Job.CreatedAt, story.Job.UpdatedAt, story.Job.Last);
+        Evaluate(job with { RunTimings = [.. RunTimes.FromHistory([run], job, story.Now)] }, story.Now);
     }
 
     private void Evaluate(JobAlertFacts job, DateTimeOffset now)
