@@ -86,6 +86,17 @@ public static class ExecutionViews
         attempt is { State: AttemptState.Armed, StartedAt: null, NodeRestartDeadline: null }
         && attempt.PlannedStartAt < now - StartReportGracePeriod;
 
+    /// <summary>Whether the attempt's node cannot report, so the command may be running. Only such an attempt has a
+    /// reason while it is armed.</summary>
+    public static bool IsStartInDoubt(AttemptView attempt) =>
+        attempt
+            is { StartedAt: null, Result: null }
+                and ({ NodeRestartDeadline: not null } or { State: AttemptState.Armed, Reason.Length: > 0 });
+
+    /// <summary>A false "has not started" would invite an operator to run the job a second time.</summary>
+    internal static string DescribeMissingStart(bool isInDoubt) =>
+        isInDoubt ? "is not known to have started" : "has not started";
+
     private static readonly TimeSpan StartReportGracePeriod = TimeSpan.FromSeconds(1);
 
     private static AttemptView WithReasonFromNode(AttemptView attempt, NodeView node)

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -46,6 +47,9 @@ public interface IOutcomeContext
 
     /// <summary>Why the attempt has not started yet. Empty if the reason is unknown.</summary>
     string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt);
+
+    /// <inheritdoc cref="ExecutionViews.IsStartInDoubt"/>
+    bool IsStartInDoubt(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
 /// <summary>Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node
@@ -174,10 +178,8 @@ public static class OutcomeCheck
             other.Id.Node != attempt.Id.Node && (other.Result?.StartedAt ?? context.FindStartTime(other.Id)) is not null
         );
         var where = isPartial && NodeGroups.IsBoundToNode(job, open, attempt.Id) ? " on every node" : "";
-        return new(reason, $"the run due at {Instants.Format(open.Due)} has not started{where}: {why}")
-        {
-            Since = ready,
-        };
+        var what = ExecutionViews.DescribeMissingStart(context.IsStartInDoubt(job, open, attempt));
+        return new(reason, $"the run due at {Instants.Format(open.Due)} {what}{where}: {why}") { Since = ready };
     }
 
     // Giving up an unanswered revocation also advances StartedThrough, although the run may then be queued again.

@@ -201,6 +201,7 @@ public static class WhyExplainer
             .Select(a => a.Reason)
             .Distinct()
             .ToList();
+        var missingStart = ExecutionViews.DescribeMissingStart(open.Attempts.Any(ExecutionViews.IsStartInDoubt));
         var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
         if (
             waits.Count > 0
@@ -209,7 +210,7 @@ public static class WhyExplainer
         )
             sentences.Add($"{open.Id} is in progress ({summary.FormatCounts()}): {NameList.Summarize(waits)}{place}.");
         else if (waits.Count > 0)
-            sentences.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
+            sentences.Add($"{open.Id} {missingStart}: {string.Join("; ", waits)}{place}.");
         else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(IsRunning) is { } running)
             sentences.Add(
                 $"{open.Id} has been running on {running.Id.Node} since {FormatTime(running.ActualOrPlannedStart)}. The overlap policy 'skip' skips runs until it finishes."

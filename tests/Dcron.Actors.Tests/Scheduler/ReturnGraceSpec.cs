@@ -7,6 +7,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Findings;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -286,6 +287,13 @@ public sealed class ReturnGraceSpec
         Assert.Empty(story.Partition.SampleWork(story.Now).Items);
         Assert.Null(times.Duration);
         Assert.Equal(failsOver ? null : TimeSpan.Zero, times.StartDelay);
+        story.Partition.OutcomeMonitor.ScanForMisses(story.Now);
+        Assert.Equal(
+            failsOver ? $"the run due at 2026-11-24T12:00:00Z is not known to have started: {view.Reason}" : null,
+            OutcomeCheck
+                .FindProblem(story.Partition.Jobs.Find(Job)!, story.Partition.OutcomeMonitor, TimeSpan.FromSeconds(30))
+                ?.Cause
+        );
     }
 
     [Fact]

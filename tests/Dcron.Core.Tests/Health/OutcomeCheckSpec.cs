@@ -126,5 +126,7 @@ public sealed class OutcomeCheckSpec
         public DateTimeOffset? GetClockSuspensionEnd(string node) => null;
 
         public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) => "";
+
+        public bool IsStartInDoubt(JobState job, OpenExecution open, OpenAttempt attempt) => false;
     }
 }

@@ -80,6 +80,22 @@ public sealed class WhySpec
         );
     }
 
+    [Theory]
+    [InlineData(AttemptState.Queued, "has not started")]
+    [InlineData(AttemptState.Armed, "is not known to have started")]
+    public void Rules_out_a_start_only_if_the_node_can_report(AttemptState state, string expected)
+    {
+        var open = Open(1, state);
+        var job = RunnableJob() with
+        {
+            OpenExecutions = [open with { Attempts = [open.Attempts[0] with { Reason = "the reason" }] }],
+        };
+
+        var said = WhyExplainer.ExplainBlockers(job, CreateCandidateHistory(job), _ => null, Now);
+
+        Assert.Equal([$"backup.20261124T120100Z {expected}: the reason."], said);
+    }
+
     [Fact]
     public void Reports_the_wait_reason_and_queue_position_of_an_execution()
     {

@@ -143,6 +143,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
 
+    public bool IsStartInDoubt(JobState job, OpenExecution open, OpenAttempt attempt) =>
+        ExecutionViews.IsStartInDoubt(JobViews.CreateAttemptView(job, open, attempt, partition, Now));
+
     // A separate method, so that the views of other jobs do not allocate its closure.
     private Func<string, bool> CreateDepartureCheck(JobState job) =>
         node => partition.ExpectedNodes.HasLeftTarget(job, node);
